@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -59,6 +60,13 @@ public final class Indexes implements IndexHost {
     private static final int OPEN_MAX = 512;
 
     private static final int OPEN_PER_DATABASE_MAX = 96;
+
+    /**
+     * Limit (search): Heap of the open indexes' segments | 1/{READERS_DIVISOR} of the node's budget for requests, but
+     * each database may keep one index open | The database that holds the most closes the index that was queried
+     * longest ago
+     */
+    private static final int READERS_DIVISOR = 3;
 
     /** An index that has failed is not opened again for this long, except by a query. */
     private static final long RETRY_NANOS = 30_000_000_000L;
@@ -166,7 +174,50 @@ public final class Indexes implements IndexHost {
                 .forEach(idle -> idle.index.closeSoon(end.apply(idle.id)));
     }
 
+    private long readerBytes() {
+        return open.values().stream().mapToLong(OpenIndex::readerBytes).sum();
+    }
+
+    private long readerBytesMax() {
+        return node.budget().bytesMax() / READERS_DIVISOR;
+    }
+
+    private static long bytesOf(List<OpenIndex> some) {
+        return some.stream().mapToLong(OpenIndex::readerBytes).sum();
+    }
+
+    /** Closes indexes until those that stay are within their limit of memory. */
+    private synchronized void closeLargest() {
+        Map<Integer, List<OpenIndex>> staying = new HashMap<>();
+        open.forEach((id, index) -> {
+            if (!index.isClosing() && index.readerBytes() > 0) {
+                staying.computeIfAbsent(id.database(), _ -> new ArrayList<>()).add(index);
+            }
+        });
+        while (staying.values().stream().mapToLong(Indexes::bytesOf).sum() > readerBytesMax()) {
+            List<OpenIndex> largest = staying.values().stream()
+                    .filter(ofDatabase -> ofDatabase.size() > 1)
+                    .max(Comparator.comparingLong(Indexes::bytesOf))
+                    .orElse(null);
+            if (largest == null) {
+                return;
+            }
+            OpenIndex idle = Collections.min(largest, Comparator.comparingLong(OpenIndex::usedNanos));
+            largest.remove(idle);
+            idle.closeSoon(OpenIndex.End.KEEP);
+        }
+    }
+
     private final class Listing implements OpenIndex.Owner {
+        @Override
+        public boolean makesRoom() {
+            if (readerBytes() <= readerBytesMax()) {
+                return false;
+            }
+            closeLargest();
+            return open.values().stream().anyMatch(index -> index.isClosing() && index.readerBytes() > 0);
+        }
+
         @Override
         public long bytesOf(int database) {
             return open.entrySet().stream()
@@ -257,9 +308,11 @@ public final class Indexes implements IndexHost {
         long nowNanos = node.nanoTime().getAsLong();
         node.models().expire(nowNanos);
         failedNanos.values().removeIf(since -> nowNanos - since > RETRY_NANOS);
+        // Well below the limit, so that what was closed for it is opened again only by a query.
+        boolean hasMemory = readerBytes() < readerBytesMax() / 2;
         for (IndexedReplica replica : replicas) {
             for (IndexId id : definedIn(replica)) {
-                if (open.size() < OPEN_MAX / 2 && !failedNanos.containsKey(id)) {
+                if (hasMemory && open.size() < OPEN_MAX / 2 && !failedNanos.containsKey(id)) {
                     var _ = open(id, replica);
                 }
             }

@@ -5,6 +5,7 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.Use;
 import io.meridian.engine.cold.ColdValueException;
 import io.meridian.engine.index.IndexCatalog;
 import io.meridian.engine.index.IndexHost;
@@ -25,6 +26,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.lucene.index.IndexReader;
+import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.index.MultiReader;
 import org.apache.lucene.search.IndexSearcher;
 import org.apache.lucene.store.AlreadyClosedException;
@@ -62,6 +64,17 @@ final class OpenIndex {
 
     private static final int LINE_COPIES = 2;
 
+    /** The heap of an open segment, and of each of its fields; a tag field with its column was measured at 550 bytes. */
+    private static final int SEGMENT_BYTES = 8 << 10;
+
+    private static final int SEGMENT_FIELD_BYTES = 700;
+
+    /** Each KiB of an open file has a checksum of four bytes. */
+    private static final int FILE_BYTES_PER_HEAP_BYTE = 256;
+
+    private static final Reply.Failure NO_MEMORY =
+            FailureKind.TRYAGAIN.failure("the index is waiting for memory to index a large document");
+
     private static final Reply.Failure NO_SPACE =
             FailureKind.TRYAGAIN.failure("the index cannot be updated, because the node's disk is almost full");
 
@@ -91,6 +104,9 @@ final class OpenIndex {
     private volatile long usedNanos;
     private volatile @Nullable End wantedEnd;
     private volatile boolean isCopying;
+    // Whether the last turn found no memory for a document. The next tick tries again.
+    private volatile boolean lacksMemory;
+    private volatile long readerBytes;
     // The slice that waits for a copy, or that is being applied over several turns.
     private DocumentSource.@Nullable Slice slice;
     private boolean isApplying;
@@ -120,6 +136,9 @@ final class OpenIndex {
 
         void setBehind(IndexId id, boolean isBehind);
 
+        /** Starts to close indexes if all together hold too much; returns whether any of them is still open. */
+        boolean makesRoom();
+
         /** Called once the index no longer uses its folder. */
         void closed(IndexId id, End end, boolean hasFailed);
     }
@@ -131,7 +150,7 @@ final class OpenIndex {
         this.owner = owner;
         this.memory = owner.memoryOf(id.database());
         this.model = node.models().of(id.definition());
-        this.source = model.source(this::onBacklog);
+        this.source = model.source(new DocumentSource.Context(this::onBacklog, node.budget(), id.database()));
         this.committedNanos = node.nanoTime().getAsLong();
         this.usedNanos = committedNanos;
     }
@@ -147,6 +166,15 @@ final class OpenIndex {
 
     long committedBytes() {
         return committedBytes;
+    }
+
+    /** The heap of its open segments. */
+    long readerBytes() {
+        return readerBytes;
+    }
+
+    boolean isClosing() {
+        return wantedEnd != null;
     }
 
     int backlog() {
@@ -183,6 +211,8 @@ final class OpenIndex {
         for (WaitingQueries.Waiter late : waiting.removeIf(waiter -> nowNanos - waiter.deadlineNanos() > 0)) {
             if (late.request().patience() == IndexRequest.Wait.BRIEFLY) {
                 late.ready().accept(() -> search(late.request(), false));
+            } else if (lacksMemory) {
+                fail(late, NO_MEMORY);
             } else if (late.prerequisite().isPresent() && source.progress() == 1) {
                 fail(
                         late,
@@ -247,7 +277,7 @@ final class OpenIndex {
         }
         synchronized (this) {
             isScheduled = false;
-            hasMore |= needsTurn;
+            hasMore = lacksMemory ? isClosing() : hasMore || needsTurn;
         }
         if (hasMore) {
             var _ = schedule();
@@ -256,6 +286,10 @@ final class OpenIndex {
 
     /** Returns whether work remains. */
     private boolean catchUp() throws IOException {
+        if (files == null && !isClosing() && owner.makesRoom()) {
+            // The turns that close the others are queued before this index's next one.
+            return true;
+        }
         long startNanos = 0;
         for (boolean isFirst = true; ; isFirst = false) {
             DocumentSource.Slice current = slice != null ? slice : take();
@@ -280,6 +314,10 @@ final class OpenIndex {
                     return yieldTurn(open);
                 }
                 step = open.step(mayGrow);
+                lacksMemory = step == IndexFiles.Step.WAITING;
+                if (lacksMemory) {
+                    return yieldTurn(open);
+                }
                 sliceSteps++;
             }
             if (step == IndexFiles.Step.BLOCKED) {
@@ -324,6 +362,7 @@ final class OpenIndex {
         source.published();
         IndexReader reader = open.acquire();
         try {
+            count(reader);
             // Merges need the other half.
             source.inspect(reader, owner.bytesOf(id.database()) <= quotaBytes / 2);
         } finally {
@@ -331,6 +370,19 @@ final class OpenIndex {
         }
         waiting.removeCovered().forEach(this::release);
         commitIfDue(open);
+    }
+
+    private void count(IndexReader reader) {
+        long bytes = committedBytes / FILE_BYTES_PER_HEAP_BYTE;
+        for (LeafReaderContext leaf : reader.leaves()) {
+            bytes += SEGMENT_BYTES
+                    + (long) SEGMENT_FIELD_BYTES * leaf.reader().getFieldInfos().size();
+        }
+        if (bytes != readerBytes) {
+            node.budget().acquire(Use.INDEXES, id.database(), bytes - readerBytes);
+            readerBytes = bytes;
+            var _ = owner.makesRoom();
+        }
     }
 
     /** Lets a query run for which the index is current, unless it has to wait for something else. */
@@ -424,6 +476,9 @@ final class OpenIndex {
                 open = open(folder);
             }
             files = open;
+            IndexReader reader = open.acquire();
+            count(reader);
+            reader.decRef();
         }
         return open;
     }
@@ -461,6 +516,8 @@ final class OpenIndex {
         if (open != null) {
             open.close();
         }
+        node.budget().release(Use.INDEXES, id.database(), readerBytes);
+        readerBytes = 0;
         owner.setBehind(id, false);
         owner.closed(id, end, hasFailed);
         failAll(forWaiting);

@@ -65,8 +65,8 @@ final class ProbeModel implements IndexModel {
     }
 
     @Override
-    public DocumentSource source(Runnable onBacklog) {
-        return new KeySource(DEFINITION, this::map, onBacklog);
+    public DocumentSource source(DocumentSource.Context context) {
+        return new KeySource(DEFINITION, this::map, context);
     }
 
     private void map(Content content, Document fields) {

@@ -25,6 +25,8 @@ public enum Use {
     TRANSFERS(Holding.BRIEF),
     /** Documents that wait for an index, and the index's write buffer. */
     INDEXING(Holding.BRIEF),
+    /** What open indexes keep: the readers of their segments, and the expiry times of hash fields. */
+    INDEXES(Holding.LASTING),
     /** Rows of queries that clients have yet to fetch. */
     CURSORS(Holding.LASTING),
     /** Subscribed channels and patterns. */

@@ -2,6 +2,7 @@
 package io.meridian.engine.query;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.budget.Reservation;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
@@ -18,11 +19,17 @@ import org.jspecify.annotations.Nullable;
 public final class KeyChanges {
     /**
      * Limit (search): Changed keys that wait for one index | {PENDING_BYTES_MAX}, with {KEY_OVERHEAD_BYTES} of
-     * overhead per key | The index is compared with all keys
+     * overhead per key, within its database's share of the node's budget for requests | The index is compared with all keys
      */
     private static final long PENDING_BYTES_MAX = 8L << 20;
 
     private static final int KEY_OVERHEAD_BYTES = 96;
+
+    /** What the index adds to a key that it has taken: a frozen value, and its place in a slice. */
+    private static final int TAKEN_BYTES = 160;
+
+    /** This much is held without asking the budget, so that a few changes never cause a scan. */
+    private static final int UNCOUNTED_BYTES = 8 << 10;
 
     private volatile List<Subscription> subscriptions = List.of();
 
@@ -30,9 +37,18 @@ public final class KeyChanges {
      * Collects the changed keys from now on. Needs the group's shared lock.
      *
      * @param onBacklog runs on the applier whenever the pending keys number a multiple of {@code backlog}
+     * @param memory is charged for the keys. A refusal affects only the subscriber, never the write
      */
-    public synchronized Subscription subscribe(Predicate<Bytes> isWanted, int backlog, Runnable onBacklog) {
-        Subscription added = new Subscription(isWanted, backlog, onBacklog);
+    public Subscription subscribe(Predicate<Bytes> isWanted, int backlog, Runnable onBacklog, Reservation memory) {
+        return add(new Subscription(isWanted, backlog, onBacklog, memory));
+    }
+
+    /** Counts the changes of one key from now on. Needs the group's shared lock. */
+    public Subscription watch(Bytes key) {
+        return add(new Subscription(key::equals, Integer.MAX_VALUE, () -> {}, null));
+    }
+
+    private synchronized Subscription add(Subscription added) {
         subscriptions = Stream.concat(subscriptions.stream(), Stream.of(added)).toList();
         return added;
     }
@@ -58,11 +74,15 @@ public final class KeyChanges {
         private final int backlog;
         private final Runnable onBacklog;
         private final SequencedSet<Bytes> pending = new LinkedHashSet<>();
+        private final @Nullable Reservation memory;
         private long bytes;
+        // With the keys that have been taken and not released.
+        private long heldBytes;
         private long count;
         private boolean hasOverflowed;
 
-        private Subscription(Predicate<Bytes> isWanted, int backlog, Runnable onBacklog) {
+        private Subscription(Predicate<Bytes> isWanted, int backlog, Runnable onBacklog, @Nullable Reservation memory) {
+            this.memory = memory;
             this.isWanted = isWanted;
             this.backlog = backlog;
             this.onBacklog = onBacklog;
@@ -76,15 +96,36 @@ public final class KeyChanges {
 
         private synchronized boolean record(Bytes key) {
             count++;
-            if (hasOverflowed || !pending.add(key.copy())) {
+            if (memory == null || hasOverflowed || !pending.add(key.copy())) {
                 return false;
             }
             bytes += KEY_OVERHEAD_BYTES + key.length();
-            if (bytes > PENDING_BYTES_MAX) {
-                hasOverflowed = true;
-                pending.clear();
+            heldBytes += KEY_OVERHEAD_BYTES + TAKEN_BYTES + key.length();
+            if (bytes > PENDING_BYTES_MAX || !memory.tryCharge(countedBytes() - memory.bytes())) {
+                overflow();
             }
             return pending.size() % backlog == 0;
+        }
+
+        private long countedBytes() {
+            return Math.max(0, heldBytes - UNCOUNTED_BYTES);
+        }
+
+        private synchronized void overflow() {
+            hasOverflowed = true;
+            pending.clear();
+            bytes = 0;
+            releaseTaken();
+        }
+
+        /** Stops counting the keys that {@link #poll} has returned. */
+        public synchronized void releaseTaken() {
+            heldBytes = bytes + (long) TAKEN_BYTES * pending.size();
+            if (memory != null && countedBytes() == 0) {
+                memory.close();
+            } else if (memory != null) {
+                memory.release(memory.bytes() - countedBytes());
+            }
         }
 
         /** Removes the oldest pending key; null if there is none. */
@@ -113,6 +154,7 @@ public final class KeyChanges {
         /** Needs no lock. */
         public void close() {
             remove(this);
+            overflow();
         }
     }
 }

@@ -38,7 +38,7 @@ public final class CollectionModel implements IndexModel {
     }
 
     @Override
-    public DocumentSource source(Runnable onBacklog) {
+    public DocumentSource source(DocumentSource.Context context) {
         return new RecordSource(definition, field);
     }
 

@@ -53,7 +53,7 @@ final class RecordSource implements DocumentSource {
         KeyChanges.Subscription watch = changes;
         if (watch == null || watch.misses(stored.changes())) {
             close();
-            watch = stored.changes().subscribe(definition.name()::equals, Integer.MAX_VALUE, () -> {});
+            watch = stored.changes().watch(definition.name());
             changes = watch;
             targetCount = -1;
         }

@@ -72,6 +72,12 @@ public final class DocumentFields {
         document.add(new BinaryDocValuesField(name, refOf(value)));
     }
 
+    /** The content of a document that is being built. It shares the array. */
+    public static Content contentOf(Document document) {
+        BytesRef value = document.getBinaryValue(CONTENT);
+        return new Content(Bytes.of(value.bytes, value.offset, value.length));
+    }
+
     public static void addExpiry(Document document, long expiryMillis) {
         if (expiryMillis != KeyspaceView.NEVER) {
             document.add(new LongPoint(EXPIRY, expiryMillis));

@@ -52,12 +52,16 @@ public final class IndexFiles {
     // What remains of the slice that is being applied.
     private Iterator<DocumentSource.Change> changed = Collections.emptyIterator();
     private Iterator<DocumentSource.Change> scanned = changed;
+    private DocumentSource.@Nullable Change next;
+    private boolean isNextScanned;
     private boolean endsScan;
 
     /** The outcome of a {@link #step}. */
     public enum Step {
         MORE,
         DONE,
+        /** The node has no memory for the next document at the moment. The step must be repeated later. */
+        WAITING,
         /** A document had to be indexed, and the files may not grow. The index must be closed. */
         BLOCKED
     }
@@ -150,21 +154,16 @@ public final class IndexFiles {
 
     /** Applies the next document of the slice. */
     public Step step(boolean mayGrow) throws IOException {
-        if (changed.hasNext()) {
-            DocumentSource.Change change = changed.next();
-            if (scan != null) {
-                var _ = scan.visit(change.id());
-            }
-            return put(change.id(), change.reader().get(), mayGrow);
+        if (next == null && (changed.hasNext() || scanned.hasNext())) {
+            isNextScanned = !changed.hasNext();
+            next = isNextScanned ? scanned.next() : changed.next();
         }
-        if (scanned.hasNext()) {
-            DocumentSource.Change change = scanned.next();
-            Optional<DocumentSource.Version> version = change.reader().get();
-            boolean isKnown = version.isEmpty()
-                    || Objects.requireNonNull(scan)
-                            .visit(change.id())
-                            .equals(OptionalLong.of(version.get().hash()));
-            return isKnown ? Step.MORE : put(change.id(), version, mayGrow);
+        if (next != null) {
+            try (IndexingMemory.DocumentHold hold = memory.holdDocument()) {
+                Step step = hold.tryRead(next.bytes()) ? apply(next, hold, mayGrow) : Step.WAITING;
+                next = step == Step.WAITING ? next : null;
+                return step;
+            }
         }
         if (endsScan) {
             try (Reconciliation finished = Objects.requireNonNull(scan)) {
@@ -178,7 +177,20 @@ public final class IndexFiles {
         return Step.DONE;
     }
 
-    private Step put(Bytes id, Optional<DocumentSource.Version> version, boolean mayGrow) throws IOException {
+    private Step apply(DocumentSource.Change change, IndexingMemory.DocumentHold hold, boolean mayGrow)
+            throws IOException {
+        Bytes id = change.id();
+        Optional<DocumentSource.Version> version = change.reader().get();
+        if (isNextScanned) {
+            if (version.isEmpty()
+                    || Objects.requireNonNull(scan)
+                            .visit(id)
+                            .equals(OptionalLong.of(version.get().hash()))) {
+                return Step.MORE;
+            }
+        } else if (scan != null) {
+            var _ = scan.visit(id);
+        }
         Term term = new Term(DocumentFields.ID, DocumentFields.termOf(id));
         if (version.isEmpty()) {
             writer.deleteDocuments(term);
@@ -188,7 +200,11 @@ public final class IndexFiles {
             return Step.BLOCKED;
         }
         try {
-            put(term, id, version.get().hash(), version.get().fields().get());
+            Document fields = version.get().fields().get();
+            if (!hold.tryIndex(fields)) {
+                return Step.WAITING;
+            }
+            put(term, id, version.get().hash(), fields);
         } catch (CommandException | IllegalArgumentException refused) {
             // Lucene refuses a document that exceeds its own limits with the latter.
             put(term, id, version.get().hash(), DocumentFields.failed(String.valueOf(refused.getMessage())));
@@ -200,9 +216,7 @@ public final class IndexFiles {
         fields.add(new StringField(DocumentFields.ID, term.bytes(), Field.Store.NO));
         DocumentFields.addColumn(fields, DocumentFields.ID, id);
         fields.add(new NumericDocValuesField(DocumentFields.HASH, hash));
-        try (var _ = memory.holdDocument(fields)) {
-            writer.updateDocument(term, fields);
-        }
+        writer.updateDocument(term, fields);
     }
 
     /** Shows queries all slices so far, and the results of finished merges. */

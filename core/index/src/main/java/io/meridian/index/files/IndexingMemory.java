@@ -3,6 +3,7 @@ package io.meridian.index.files;
 
 import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.budget.Use;
+import io.meridian.index.document.DocumentBudget;
 import java.util.concurrent.Semaphore;
 import org.apache.lucene.document.Document;
 import org.apache.lucene.document.Field;
@@ -11,7 +12,7 @@ import org.apache.lucene.util.BytesRef;
 
 /**
  * What one database's indexing takes of the node's budget: write buffers, large documents and the graphs of merges.
- * Indexing must not fail, so it is counted without asking. It is bounded by sizing its work to the budget instead.
+ * Indexing must not fail, so buffers and graphs are sized to the budget, and a large document waits for room.
  *
  * @param largeDocuments the node's one permit to index a document that needs more than a write buffer
  */
@@ -27,6 +28,15 @@ public record IndexingMemory(NodeBudget budget, Semaphore largeDocuments, int da
 
     /** The buffer for a byte of text in which every word is short and new. */
     private static final int TEXT_FACTOR = 12;
+
+    /** The buffer for as many different words as a document may have. */
+    private static final long WORDS_BYTES = 100L * DocumentBudget.WORDS_MAX;
+
+    /** A value is loaded or encoded in a buffer that grows, and then copied to the write buffer. */
+    private static final int VALUE_COPIES = 3;
+
+    /** A large document waits until this part of the budget is free. Lasting uses always leave more. */
+    private static final int LARGE_ROOM_DIVISOR = 4;
 
     private static final int FIELD_BYTES = 128;
 
@@ -51,19 +61,50 @@ public record IndexingMemory(NodeBudget budget, Semaphore largeDocuments, int da
         return hold(bufferBytes());
     }
 
-    /** Counts a document that needs more than a write buffer, after waiting until no other thread indexes one. */
-    Hold holdDocument(Document document) {
-        long bytes = bytesOf(document);
-        if (bytes <= bufferBytes()) {
-            return () -> {};
+    /** Starts to count one document, which the caller must close. */
+    DocumentHold holdDocument() {
+        return new DocumentHold();
+    }
+
+    /** Counts a document once it needs more than a write buffer, after waiting until no other thread indexes one. */
+    final class DocumentHold implements Hold {
+        private long heldBytes;
+
+        /** Returns false if the node has no room to read a value of this size at the moment. */
+        boolean tryRead(long valueBytes) {
+            return tryGrowTo(VALUE_COPIES * valueBytes);
         }
-        largeDocuments.acquireUninterruptibly();
-        // The estimate is for the worst text, and must not make the node refuse all queries.
-        Hold counted = hold(Math.min(bytes, budget.databaseBytesMax() / 2));
-        return () -> {
-            counted.close();
-            largeDocuments.release();
-        };
+
+        /** Returns false if the node has no room to index these fields at the moment. */
+        boolean tryIndex(Document document) {
+            return tryGrowTo(bytesOf(document));
+        }
+
+        private boolean tryGrowTo(long bytes) {
+            if (bytes <= bufferBytes()) {
+                return true;
+            }
+            if (heldBytes == 0) {
+                largeDocuments.acquireUninterruptibly();
+                if (budget.bytesMax() - budget.used() < budget.bytesMax() / LARGE_ROOM_DIVISOR) {
+                    largeDocuments.release();
+                    return false;
+                }
+            }
+            // The estimate is for the worst text, and must not make the node refuse all queries.
+            long counted = Math.max(heldBytes, Math.clamp(budget.databaseBytesMax(), 1, bytes));
+            budget.acquire(Use.INDEXING, database, counted - heldBytes);
+            heldBytes = counted;
+            return true;
+        }
+
+        @Override
+        public void close() {
+            if (heldBytes > 0) {
+                budget.release(Use.INDEXING, database, heldBytes);
+                largeDocuments.release();
+            }
+        }
     }
 
     /** The length of a text field is unknown before it is indexed, but at most that of the document's content. */
@@ -78,7 +119,7 @@ public record IndexingMemory(NodeBudget budget, Semaphore largeDocuments, int da
             contentBytes = Math.max(contentBytes, length);
             texts += field instanceof Field text && text.tokenStreamValue() != null ? 1 : 0;
         }
-        return bytes + TEXT_FACTOR * texts * contentBytes;
+        return bytes + Math.min(TEXT_FACTOR * texts * contentBytes, WORDS_BYTES);
     }
 
     /** Counts the graph that a merge builds. */

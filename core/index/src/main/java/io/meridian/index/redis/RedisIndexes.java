@@ -36,10 +36,10 @@ public final class RedisIndexes implements IndexModel.Factory {
 
     private record Model(IndexDefinition definition, Fields fields, Cursors cursors) implements IndexModel {
         @Override
-        public DocumentSource source(Runnable onBacklog) {
+        public DocumentSource source(DocumentSource.Context context) {
             return fields.schema().filter().isEmpty()
-                    ? new KeySource(definition, new DocumentMapper(fields), onBacklog)
-                    : new FilteredSource(definition, fields, onBacklog);
+                    ? new KeySource(definition, new DocumentMapper(fields), context)
+                    : new FilteredSource(definition, fields, context);
         }
 
         @Override

@@ -19,8 +19,7 @@ public interface IndexModel {
         default void expire(long nowNanos) {}
     }
 
-    /** Creates a source, which may call {@code onBacklog} on any thread to have its next slice taken soon. */
-    DocumentSource source(Runnable onBacklog);
+    DocumentSource source(DocumentSource.Context context);
 
     List<VectorField> vectorFields();
 

@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -47,6 +49,9 @@ public final class Snapshot {
     /** A column is copied, and JSON in it is parsed or written out again. */
     private static final int COLUMN_COPIES = 3;
 
+    /** Lucene's reader of a column has a buffer for the segment's longest value. Those beyond this sum are dropped. */
+    private static final long KEPT_BUFFER_BYTES = 4L << 20;
+
     private final IndexSearcher searcher;
     private final Status status;
     private final QueryBudget budget;
@@ -54,6 +59,8 @@ public final class Snapshot {
     private final LongConsumer reading;
     private final List<Query> hidden = new ArrayList<>();
     private final Map<ColumnKey, BinaryDocValues> columns = new HashMap<>();
+    private final Set<ColumnKey> buffered = new HashSet<>();
+    private long bufferBytes;
     private final long nowMillis;
     private long hiddenExpiry;
 
@@ -215,7 +222,15 @@ public final class Snapshot {
                 return null;
             }
             BytesRef value = values.binaryValue();
-            reading.accept((long) COLUMN_COPIES * value.length);
+            if (buffered.add(key)) {
+                if (bufferBytes > KEPT_BUFFER_BYTES) {
+                    columns.keySet().retainAll(Set.of(key));
+                    buffered.retainAll(Set.of(key));
+                    bufferBytes = 0;
+                }
+                bufferBytes += value.bytes.length;
+            }
+            reading.accept(bufferBytes + (COLUMN_COPIES - 1L) * value.length);
             return DocumentFields.copyOf(value);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);

@@ -2,6 +2,9 @@
 package io.meridian.index.source;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.Reservation;
+import io.meridian.engine.budget.Use;
 import io.meridian.engine.index.IndexRequest;
 import io.meridian.engine.keyspace.KeyspaceView;
 import java.io.IOException;
@@ -32,8 +35,28 @@ public interface DocumentSource {
             boolean endsScan,
             boolean isComplete) {}
 
-    /** A document that may have changed. It is read without the group's lock. */
-    record Change(Bytes id, Supplier<Optional<Version>> reader) {}
+    /**
+     * A document that may have changed. It is read without the group's lock, and again after a wait for memory.
+     *
+     * @param bytes about the size of what the reader copies
+     */
+    record Change(Bytes id, long bytes, Supplier<Optional<Version>> reader) {
+        /** For a reader that copies little. */
+        public Change(Bytes id, Supplier<Optional<Version>> reader) {
+            this(id, 0, reader);
+        }
+    }
+
+    /**
+     * What a source gets from its node.
+     *
+     * @param onBacklog may be called on any thread to have the next slice taken soon
+     */
+    record Context(Runnable onBacklog, NodeBudget budget, int database) {
+        public Reservation reserve(Use use) {
+            return budget.reserve(use, database);
+        }
+    }
 
     /**
      * The state of an existing document.

@@ -4,7 +4,7 @@ package io.meridian.index.source;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.EntryContext;
-import io.meridian.engine.Xxh3;
+import io.meridian.engine.budget.Use;
 import io.meridian.engine.family.hash.HashValue;
 import io.meridian.engine.family.json.document.JsonValue;
 import io.meridian.engine.index.IndexDefinition;
@@ -41,8 +41,8 @@ public final class KeySource implements DocumentSource {
     private final IndexDefinition definition;
     private final ValueType type;
     private final Mapper mapper;
-    private final Runnable onBacklog;
-    private final FieldDeadlines deadlines = new FieldDeadlines();
+    private final Context context;
+    private final FieldDeadlines deadlines;
     private volatile KeyChanges.@Nullable Subscription changes;
     // The cursor of the running scan; negative if there is none.
     private volatile long cursor = -1;
@@ -60,10 +60,11 @@ public final class KeySource implements DocumentSource {
     /** @param untilMillis when the first hash field of a document expires */
     private record Published(KeyChanges.Subscription changes, long count, long untilMillis) {}
 
-    public KeySource(IndexDefinition definition, Mapper mapper, Runnable onBacklog) {
+    public KeySource(IndexDefinition definition, Mapper mapper, Context context) {
         this.definition = definition;
         this.mapper = mapper;
-        this.onBacklog = onBacklog;
+        this.context = context;
+        this.deadlines = new FieldDeadlines(context);
         this.type = switch (definition.source()) {
             case HASH -> HashValue.TYPE;
             case JSON -> JsonValue.TYPE;
@@ -76,15 +77,16 @@ public final class KeySource implements DocumentSource {
     public Slice take(KeyspaceView keys) {
         StoredKeys stored = keys.stored();
         KeyChanges.Subscription pending = changes;
-        boolean beginsScan = pending == null || pending.misses(stored.changes());
+        long nowMillis = keys.nowMillis();
+        boolean beginsScan = pending == null || pending.misses(stored.changes()) || deadlines.misses(nowMillis);
         if (pending == null || beginsScan) {
             close();
-            pending = stored.changes().subscribe(definition::covers, SLICE_KEYS, onBacklog);
+            pending = stored.changes()
+                    .subscribe(definition::covers, SLICE_KEYS, context.onBacklog(), context.reserve(Use.INDEXING));
             changes = pending;
             cursor = 0;
-            deadlines.clear();
         }
-        long nowMillis = keys.nowMillis();
+        pending.releaseTaken();
         boolean wasScanning = cursor >= 0;
         List<Change> scanned = scan(stored, nowMillis);
         // Taking all at once completes the slice, however fast the keys change. During a scan it cannot be complete.
@@ -130,7 +132,7 @@ public final class KeySource implements DocumentSource {
                     })));
         }
         sliceBytes += frozen.bytes();
-        return new Change(key, () -> versionOf(key, frozen, nowMillis));
+        return new Change(key, frozen.bytes(), () -> versionOf(key, frozen, nowMillis));
     }
 
     private Optional<Version> versionOf(Bytes key, StoredKeys.Frozen frozen, long nowMillis) {
@@ -144,7 +146,7 @@ public final class KeySource implements DocumentSource {
         if (value instanceof HashValue && content.bytes().isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(new Version(Xxh3.hash(content.bytes()) + EntryContext.mix(frozen.expiryMillis()), () -> {
+        return Optional.of(new Version(content.hash() + EntryContext.mix(frozen.expiryMillis()), () -> {
             Document fields = new Document();
             mapper.map(content, fields);
             DocumentFields.addColumn(fields, DocumentFields.CONTENT, content.bytes());
@@ -174,7 +176,9 @@ public final class KeySource implements DocumentSource {
 
     @Override
     public void published() {
-        published = new Published(Objects.requireNonNull(changes), takenCount, deadlines.first());
+        KeyChanges.Subscription pending = Objects.requireNonNull(changes);
+        published = new Published(pending, takenCount, deadlines.first());
+        pending.releaseTaken();
     }
 
     @Override
@@ -208,6 +212,7 @@ public final class KeySource implements DocumentSource {
     public void close() {
         // First, because a closed subscription no longer counts changes.
         published = null;
+        deadlines.clear();
         KeyChanges.Subscription pending = changes;
         if (pending != null) {
             pending.close();

@@ -70,6 +70,7 @@ final class EmbeddedDocuments {
     Change withEmbeddings(Change change, Map<Place, Embedding> arrived) {
         return new Change(
                 change.id(),
+                change.bytes(),
                 () -> change.reader()
                         .get()
                         .map(version -> new Version(
@@ -78,7 +79,7 @@ final class EmbeddedDocuments {
     }
 
     private Document add(Bytes id, Document document, Map<Place, Embedding> arrived) {
-        Content content = new Content(DocumentFields.copyOf(document.getBinaryValue(DocumentFields.CONTENT)));
+        Content content = DocumentFields.contentOf(document);
         try {
             Optional<Hit> before = find(id);
             for (EmbeddedField field : embedded) {

@@ -5,6 +5,8 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.FailureKind;
+import io.meridian.engine.budget.Reservation;
+import io.meridian.engine.budget.Use;
 import io.meridian.engine.index.IndexRequest;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.index.document.EmbeddingModel;
@@ -14,6 +16,7 @@ import io.meridian.index.upstash.field.EmbeddedField.Embedding;
 import io.meridian.index.upstash.field.IndexedFields;
 import io.meridian.index.upstash.filter.Retrieval;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -44,6 +47,10 @@ final class EmbeddingSource implements DocumentSource {
     private static final int BATCH_TEXTS = 64;
 
     private static final long RETRY_MILLIS = 2_000;
+
+    /** A character as a string and in the body of a call, or a component in the response and in its vector. */
+    private static final int UNIT_BYTES = 8;
+
     private static final int QUOTED_BYTES_MAX = 256;
     private static final String WAITING = "the index is waiting for embeddings";
 
@@ -51,6 +58,8 @@ final class EmbeddingSource implements DocumentSource {
     private final EmbeddingModel model;
     private final EmbeddedDocuments documents;
     private final Runnable wakeUp;
+    // The running batch's.
+    private final Reservation memory;
     // As of the last slice.
     private int database;
     private long nowMillis;
@@ -81,11 +90,12 @@ final class EmbeddingSource implements DocumentSource {
      */
     record Embedded(Object context, Map<String, float[]> vectors, Supplier<EmbeddedState> state) {}
 
-    EmbeddingSource(DocumentSource inner, IndexedFields fields, EmbeddingModel model, Runnable wakeUp) {
+    EmbeddingSource(DocumentSource inner, IndexedFields fields, EmbeddingModel model, Context context) {
         this.inner = inner;
         this.model = model;
         this.documents = new EmbeddedDocuments(fields, model);
-        this.wakeUp = wakeUp;
+        this.wakeUp = context.onBacklog();
+        this.memory = context.reserve(Use.INDEXING);
     }
 
     @Override
@@ -152,17 +162,28 @@ final class EmbeddingSource implements DocumentSource {
         if (texts.isEmpty()) {
             failure = "";
             setComplete(state.share());
-        } else if (hasSpareSpace) {
+        } else if (!hasSpareSpace) {
+            failure = ": the database's indexes use over half of their disk quota";
+        } else if (memory.tryCharge(bytesOf(texts.values()))) {
             var call = new EmbeddingCalls(model, database).embed(List.copyOf(texts.values()));
             batch = new Batch(state.share(), List.copyOf(texts.keySet()), isWhole, call);
             var _ = call.whenComplete((_, _) -> wakeUp.run());
         } else {
-            failure = ": the database's indexes use over half of their disk quota";
+            failure = ": the node has no memory for a batch at the moment";
+            pausedMillis = nowMillis;
         }
+    }
+
+    private long bytesOf(Collection<String> texts) {
+        return UNIT_BYTES
+                * texts.stream()
+                        .mapToLong(text -> text.length() + model.dimensions())
+                        .sum();
     }
 
     private void succeed(Batch ended) throws IOException {
         batch = null;
+        memory.close();
         batchTexts = Math.min(BATCH_TEXTS, batchTexts + 1);
         failure = ended.isWhole ? "" : ": more texts are new than the model embeds at a time";
         try (EmbeddedState state = ended.state) {
@@ -175,6 +196,7 @@ final class EmbeddingSource implements DocumentSource {
 
     private void fail(Batch ended) throws IOException {
         batch = null;
+        memory.close();
         Throwable cause = ended.call.handle((_, failed) -> failed).join();
         boolean isOneText = ended.places.size() == 1;
         failure =
@@ -289,6 +311,7 @@ final class EmbeddingSource implements DocumentSource {
     @Override
     public void close() {
         inner.close();
+        memory.close();
         IOUtils.closeWhileHandlingException(
                 batch == null ? null : batch.state, () -> setComplete(null), () -> documents.follow(null));
     }

@@ -2,7 +2,6 @@
 package io.meridian.index.upstash;
 
 import io.meridian.engine.Bytes;
-import io.meridian.engine.Xxh3;
 import io.meridian.engine.family.stream.StreamFollower;
 import io.meridian.engine.family.stream.StreamValue;
 import io.meridian.engine.index.IndexRequest;
@@ -78,7 +77,7 @@ final class StreamSource implements DocumentSource {
         if (pending == null || pending.misses(stored.changes())) {
             close();
             // One key never makes a backlog. Queries and the node's ticks ask for slices.
-            pending = stored.changes().subscribe(key::equals, Integer.MAX_VALUE, () -> {});
+            pending = stored.changes().watch(key);
             changes = pending;
             follower = null;
             loaded = null;
@@ -154,13 +153,13 @@ final class StreamSource implements DocumentSource {
         if (pairs.isEmpty()) {
             return new Change(entry.id(), Optional::empty);
         }
-        return new Change(entry.id(), () -> {
+        return new Change(entry.id(), pairs.stream().mapToLong(Bytes::length).sum(), () -> {
             Content content = Content.ofFields(visitor -> {
                 for (int i = 0; i < pairs.size(); i += 2) {
                     visitor.accept(pairs.get(i), pairs.get(i + 1));
                 }
             });
-            return Optional.of(new Version(Xxh3.hash(content.bytes()), () -> {
+            return Optional.of(new Version(content.hash(), () -> {
                 Document fields = new Document();
                 mapper.map(content, fields);
                 DocumentFields.addColumn(fields, DocumentFields.CONTENT, content.bytes());

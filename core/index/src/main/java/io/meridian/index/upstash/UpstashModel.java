@@ -49,11 +49,11 @@ public final class UpstashModel implements IndexModel {
     }
 
     @Override
-    public DocumentSource source(Runnable onBacklog) {
+    public DocumentSource source(DocumentSource.Context context) {
         DocumentSource documents = definition.source() == IndexDefinition.Source.STREAM
                 ? new StreamSource(definition.prefixes().getFirst(), fields::map)
-                : new KeySource(definition, fields::map, onBacklog);
-        return model.isEmpty() ? documents : new EmbeddingSource(documents, fields, model.get(), onBacklog);
+                : new KeySource(definition, fields::map, context);
+        return model.isEmpty() ? documents : new EmbeddingSource(documents, fields, model.get(), context);
     }
 
     @Override

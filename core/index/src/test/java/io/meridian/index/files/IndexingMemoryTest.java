@@ -55,10 +55,13 @@ class IndexingMemoryTest {
 
     @Test
     void onlyOneLargeDocumentIsIndexedAtATime() {
-        try (var _ = memory.holdDocument(textOf(10_000))) {
+        try (var hold = memory.holdDocument()) {
+            assertThat(hold.tryIndex(textOf(10_000))).isTrue();
             assertThat(largeDocuments.availablePermits()).isOne();
         }
-        try (var _ = memory.holdDocument(textOf(8 << 20))) {
+        try (var hold = memory.holdDocument()) {
+            assertThat(hold.tryRead(8 << 20)).isTrue();
+            assertThat(hold.tryIndex(textOf(8 << 20))).isTrue();
             assertThat(largeDocuments.availablePermits()).isZero();
             assertThat(budget.used(Use.INDEXING)).isGreaterThan(8 << 20);
             assertThat(budget.hasRoom(Use.QUERIES, 2, 8 << 20)).isTrue();

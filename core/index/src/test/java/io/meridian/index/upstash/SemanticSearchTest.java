@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.Use;
 import io.meridian.engine.index.IndexRequest;
 import io.meridian.index.TestIndexes;
 import io.meridian.index.document.EmbeddingModel;
@@ -104,6 +106,18 @@ final class SemanticSearchTest {
         assertThat(search.ids("{'\\u0024ann':{'field':'u','query':'a'}}")).containsExactly("d:2");
         assertThat(search.ids("{'$rrf':{'retrievers':[{'t':'cc'}," + ann("a", ",'weight':0.5") + "]}}"))
                 .containsExactly("d:3", "d:1", "d:2");
+    }
+
+    @Test
+    void aBatchWaitsForTheBudget() {
+        NodeBudget budget = search.indexes().budget;
+        budget.acquire(Use.INDEXING, 0, budget.bytesMax());
+        search.indexes().tick();
+        assertThat(sent).isEmpty();
+
+        budget.release(Use.INDEXING, 0, budget.bytesMax());
+        assertThat(search.ids(ann("c", ""))).hasSize(3).startsWith("d:3");
+        assertThat(budget.used(Use.INDEXING)).isZero();
     }
 
     @Test

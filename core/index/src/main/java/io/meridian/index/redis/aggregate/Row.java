@@ -33,6 +33,7 @@ final class Row implements Expression.Scope {
     private final @Nullable Hit hit;
     private final @Nullable Matches matches;
     private long bytes = ROW_BYTES;
+    private long heldBytes;
 
     /** The row of a group; {@code growth} receives its size. */
     Row(QueryBudget budget, LongConsumer growth) {
@@ -60,6 +61,12 @@ final class Row implements Expression.Scope {
     public Datum property(Bytes name) {
         budget.checkDeadline();
         return values.getOrDefault(name, Datum.Null.VALUE);
+    }
+
+    @Override
+    public void hold(long more) {
+        heldBytes += more;
+        growth.accept(bytes + heldBytes);
     }
 
     @Override

@@ -63,7 +63,8 @@ public record DocumentMapper(Fields fields) implements KeySource.Mapper {
                 if (values.stream().anyMatch(Datum.Real.class::isInstance)) {
                     throw invalid(field);
                 }
-                document.add(new TextField(field.key(), new WordStream(field, values, fields.stopWords(), stemmer)));
+                document.add(
+                        new TextField(field.key(), new WordStream(field, values, fields.stopWords(), stemmer, budget)));
             }
             case TAG -> values.forEach(value -> addTags(document, field, value.text(), budget));
             case NUMERIC -> values.forEach(value -> document.add(new DoublePoint(field.key(), numberOf(field, value))));

@@ -22,16 +22,22 @@ import org.apache.lucene.document.Document;
 
 /** The source of an index with a FILTER. To the index, a key that does not satisfy it does not exist. */
 public final class FilteredSource implements DocumentSource {
+    /**
+     * Limit (search): Values that the {@code FILTER} of an index holds at once | {FILTER_BYTES_MAX} | The document is
+     * left out, and counted as a failure
+     */
+    private static final long FILTER_BYTES_MAX = 48L << 20;
+
     private final Fields fields;
     private final Expression filter;
     private final Map<Bytes, Optional<Selector>> selectors = new HashMap<>();
     private final KeySource keys;
 
-    public FilteredSource(IndexDefinition definition, Fields fields, Runnable onBacklog) {
+    public FilteredSource(IndexDefinition definition, Fields fields, Context context) {
         this.fields = fields;
         this.filter = ExpressionParser.parse(
                 fields.schema().filter(), Map.of(), name -> selectors.put(name, selectorOf(fields, name)));
-        this.keys = new KeySource(definition, (_, _) -> {}, onBacklog);
+        this.keys = new KeySource(definition, (_, _) -> {}, context);
     }
 
     private static Optional<Selector> selectorOf(Fields fields, Bytes name) {
@@ -54,7 +60,9 @@ public final class FilteredSource implements DocumentSource {
         List<Change> filtered = new ArrayList<>();
         for (Change change : changes) {
             filtered.add(new Change(
-                    change.id(), () -> change.reader().get().flatMap(found -> admit(change.id(), found))));
+                    change.id(),
+                    change.bytes(),
+                    () -> change.reader().get().flatMap(found -> admit(change.id(), found))));
         }
         return filtered;
     }
@@ -64,8 +72,8 @@ public final class FilteredSource implements DocumentSource {
         Content content;
         try {
             document = unmapped.fields().get();
-            content = new Content(DocumentFields.copyOf(document.getBinaryValue(DocumentFields.CONTENT)));
-            if (!filter.on(name -> property(key, content, name)).isTrue()) {
+            content = DocumentFields.contentOf(document);
+            if (!filter.on(new Candidate(key, content)).isTrue()) {
                 return Optional.empty();
             }
         } catch (CommandException failed) {
@@ -79,13 +87,34 @@ public final class FilteredSource implements DocumentSource {
         }));
     }
 
-    private Datum property(Bytes key, Content content, Bytes name) {
-        return name.equals(Found.KEY)
-                ? new Datum.Text(key)
-                : selectors
-                        .getOrDefault(name, Optional.empty())
-                        .map(selector -> selector.value(content, 1))
-                        .orElse(Datum.Null.VALUE);
+    /** A key as the filter sees it. */
+    private final class Candidate implements Expression.Scope {
+        private final Bytes key;
+        private final Content content;
+        private long heldBytes;
+
+        Candidate(Bytes key, Content content) {
+            this.key = key;
+            this.content = content;
+        }
+
+        @Override
+        public void hold(long bytes) {
+            heldBytes += bytes;
+            if (heldBytes > FILTER_BYTES_MAX) {
+                throw new CommandException("ERR the FILTER needs more than " + FILTER_BYTES_MAX + " bytes");
+            }
+        }
+
+        @Override
+        public Datum property(Bytes name) {
+            return name.equals(Found.KEY)
+                    ? new Datum.Text(key)
+                    : selectors
+                            .getOrDefault(name, Optional.empty())
+                            .map(selector -> selector.value(content, 1))
+                            .orElse(Datum.Null.VALUE);
+        }
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.family.json.document.Json;
 import io.meridian.engine.family.upstashsearch.SearchSchema;
+import io.meridian.index.document.DocumentBudget;
 import io.meridian.index.document.DocumentFields;
 import io.meridian.index.search.Hit;
 import java.util.ArrayList;
@@ -72,9 +73,9 @@ public record IndexedField(SearchSchema.Field declared, SearchSchema.Language la
         return text.slice(0, end);
     }
 
-    void add(List<Bytes> values, Document document) {
+    void add(List<Bytes> values, Document document, DocumentBudget budget) {
         if (type().isText()) {
-            document.add(new TextField(lucene, new WordStream(this, values)));
+            document.add(new TextField(lucene, new WordStream(this, values, budget)));
             return;
         }
         ByteWriter column = new ByteWriter(16);

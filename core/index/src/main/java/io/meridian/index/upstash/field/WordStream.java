@@ -2,11 +2,13 @@
 package io.meridian.index.upstash.field;
 
 import io.meridian.engine.Bytes;
+import io.meridian.index.document.DocumentBudget;
 import java.util.Iterator;
 import java.util.List;
 import org.apache.lucene.analysis.TokenStream;
 import org.apache.lucene.analysis.tokenattributes.BytesTermAttribute;
 import org.apache.lucene.analysis.tokenattributes.PositionIncrementAttribute;
+import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
 
 /** Passes the words of a field's values to Lucene. It can be read once. */
@@ -15,9 +17,11 @@ final class WordStream extends TokenStream {
     private final PositionIncrementAttribute increment = addAttribute(PositionIncrementAttribute.class);
     private final Iterator<Bytes> values;
     private final IndexedField field;
+    private final DocumentBudget budget;
     private @Nullable Words words;
 
-    WordStream(IndexedField field, List<Bytes> values) {
+    WordStream(IndexedField field, List<Bytes> values, DocumentBudget budget) {
+        this.budget = budget;
         this.field = field;
         this.values = values.iterator();
     }
@@ -32,7 +36,9 @@ final class WordStream extends TokenStream {
             increment.setPositionIncrement(words == null ? 1 : IndexedField.VALUE_GAP);
             words = field.words(values.next().toString());
         }
-        term.setBytesRef(Words.termOf(words.word()));
+        BytesRef word = Words.termOf(words.word());
+        budget.chargeWord(field.lucene(), word);
+        term.setBytesRef(word);
         return true;
     }
 }

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.function.DoubleUnaryOperator;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /** The functions of expressions, with the least and the most arguments of each. */
 enum Builtin {
@@ -49,6 +50,9 @@ enum Builtin {
 
     private static final int DEFAULT_TERMS = 100;
 
+    /** Changing a text's case, or searching for it, takes about this many times its size. */
+    private static final int WORK_COPIES = 4;
+
     private final int least;
     private final int most;
 
@@ -62,17 +66,46 @@ enum Builtin {
         if (arguments.size() < least || arguments.size() > most) {
             throw new CommandException("Invalid number of arguments for function '" + label() + "'");
         }
-        return row -> apply(new Call(this, arguments, row));
+        return row -> {
+            Call call = new Call(this, arguments, row);
+            Datum result = apply(call);
+            row.hold(-call.heldBytes);
+            return result;
+        };
     }
 
     private String label() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** The arguments of one call, which are evaluated when they are needed. */
-    private record Call(Builtin function, List<Expression> arguments, Expression.Scope row) {
+    /** The arguments of one call, which are evaluated when they are needed, and held until it returns. */
+    private static final class Call {
+        private final Builtin function;
+        private final List<Expression> arguments;
+        private final Expression.Scope row;
+        private long heldBytes;
+
+        Call(Builtin function, List<Expression> arguments, Expression.Scope row) {
+            this.function = function;
+            this.arguments = arguments;
+            this.row = row;
+        }
+
         Datum at(int index) {
-            return arguments.get(index).on(row);
+            Datum value = arguments.get(index).on(row);
+            hold(value.memoryBytes());
+            return value;
+        }
+
+        private void hold(long bytes) {
+            heldBytes += bytes;
+            row.hold(bytes);
+        }
+
+        /** Also holds what is derived from a text. */
+        Bytes worked(Bytes text) {
+            hold((long) WORK_COPIES * text.length());
+            return text;
         }
 
         /** A missing value counts as empty. */
@@ -103,7 +136,7 @@ enum Builtin {
 
         Datum recased(UnaryOperator<String> operation) {
             return at(0) instanceof Datum.Text(Bytes bytes)
-                    ? Datum.of(operation.apply(bytes.toString()))
+                    ? Datum.of(operation.apply(worked(bytes).toString()))
                     : Datum.Null.VALUE;
         }
 
@@ -119,7 +152,7 @@ enum Builtin {
         }
 
         List<Datum> all() {
-            return arguments.stream().map(argument -> argument.on(row)).toList();
+            return IntStream.range(0, arguments.size()).mapToObj(this::at).toList();
         }
     }
 
@@ -140,7 +173,7 @@ enum Builtin {
             case UPPER -> call.recased(Casing::upper);
             case STRLEN -> new Datum.Real(call.text(0).length());
             case STARTSWITH -> Datum.of(call.text(0).startsWith(call.text(1)));
-            case CONTAINS -> new Datum.Real(Texts.occurrences(call.text(0), call.text(1)));
+            case CONTAINS -> new Datum.Real(Texts.occurrences(call.text(0), call.worked(call.text(1))));
             case SUBSTR -> new Datum.Text(Texts.part(call.text(0), call.integer(1), call.integer(2)));
             case SPLIT -> Texts.split(call.text(0), call.text(1, ","), call.text(2, " "));
             case FORMAT -> Texts.format(call.text(0), call.arguments.size() - 1, index -> call.at(index + 1));

@@ -11,6 +11,9 @@ public interface Expression {
         /** A property's value; {@link Datum.Null} if it is missing. */
         Datum property(Bytes name);
 
+        /** Counts intermediate values, or releases them if negative. Throws CommandException if they take too much. */
+        default void hold(long bytes) {}
+
         /** The words of the document that the query has matched. */
         default List<Datum> matchedTerms() {
             return List.of();

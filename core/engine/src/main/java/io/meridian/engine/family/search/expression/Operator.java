@@ -2,6 +2,7 @@
 package io.meridian.engine.family.search.expression;
 
 import io.meridian.engine.CommandException;
+import java.util.function.BinaryOperator;
 import java.util.function.DoubleBinaryOperator;
 import java.util.function.IntPredicate;
 
@@ -34,8 +35,8 @@ enum Operator {
         return switch (this) {
             case OR -> row -> Datum.of(left.on(row).isTrue() || right.on(row).isTrue());
             case AND -> row -> Datum.of(left.on(row).isTrue() && right.on(row).isTrue());
-            case EQUAL -> row -> Datum.of(areEqual(left.on(row), right.on(row)));
-            case UNEQUAL -> row -> Datum.of(!areEqual(left.on(row), right.on(row)));
+            case EQUAL -> binary(left, right, (one, two) -> Datum.of(areEqual(one, two)));
+            case UNEQUAL -> binary(left, right, (one, two) -> Datum.of(!areEqual(one, two)));
             case AT_MOST -> comparison(left, right, order -> order <= 0);
             case AT_LEAST -> comparison(left, right, order -> order >= 0);
             case LESS -> comparison(left, right, order -> order < 0);
@@ -46,6 +47,18 @@ enum Operator {
             case DIVIDED -> arithmetic(left, right, (one, two) -> two == 0 ? Double.NaN : one / two);
             case MODULO -> arithmetic(left, right, (one, two) -> one % two);
             case POWER -> arithmetic(left, right, Operator::power);
+        };
+    }
+
+    /** The left value is held while the right one is evaluated. */
+    private static Expression binary(Expression left, Expression right, BinaryOperator<Datum> operation) {
+        return row -> {
+            Datum one = left.on(row);
+            long bytes = one.memoryBytes();
+            row.hold(bytes);
+            Datum two = right.on(row);
+            row.hold(-bytes);
+            return operation.apply(one, two);
         };
     }
 
@@ -61,9 +74,7 @@ enum Operator {
     }
 
     private Expression comparison(Expression left, Expression right, IntPredicate test) {
-        return row -> {
-            Datum one = left.on(row);
-            Datum two = right.on(row);
+        return binary(left, right, (one, two) -> {
             if (one.isNull() || two.isNull()) {
                 return Datum.of(false);
             }
@@ -75,17 +86,15 @@ enum Operator {
             return Datum.of(!Double.isNaN(first)
                     && !Double.isNaN(second)
                     && test.test(Double.compare(first + 0.0, second + 0.0)));
-        };
+        });
     }
 
     private Expression arithmetic(Expression left, Expression right, DoubleBinaryOperator operation) {
-        return row -> {
-            Datum one = left.on(row);
-            Datum two = right.on(row);
+        return binary(left, right, (one, two) -> {
             return one.isNull() || two.isNull()
                     ? Datum.Null.VALUE
                     : new Datum.Real(operation.applyAsDouble(numberOf(one), numberOf(two)));
-        };
+        });
     }
 
     private double numberOf(Datum operand) {
