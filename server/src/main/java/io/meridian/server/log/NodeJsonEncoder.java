@@ -45,7 +45,7 @@ final class NodeJsonEncoder extends JsonEncoder {
     }
 
     private void append(StringBuilder line, String name, @Nullable String value) {
-        appendValueSeparator(line, true);
+        appendMemberSeparator(line);
         appenderMember(line, name, JsonEscapeUtil.jsonEscapeString(String.valueOf(value)));
     }
 }
