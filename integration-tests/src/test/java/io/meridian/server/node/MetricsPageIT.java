@@ -171,7 +171,8 @@ final class MetricsPageIT {
     private List<String> missing(List<String> registered) {
         return registered.stream()
                 .filter(name -> metrics.keySet().stream()
-                        .noneMatch(known -> known.matches("(meridian_(tenant_|backup_)?)?" + name + "(_total)?")))
+                        .noneMatch(known ->
+                                known.matches("(meridian_(tenant_|backup_|backup_drill_)?)?" + name + "(_total)?")))
                 .toList();
     }
 

@@ -23,8 +23,8 @@ final class LimitsPageTest {
             SourceTree.ROOT.resolve("server/src/main/java/io/meridian/server/config/Limits.java");
 
     /** What may contain digits: values, code, links, estimates, the numerator of a share, and names. */
-    private static final Pattern NOT_A_COPY =
-            Pattern.compile("\\{[^}]*}|`[^`]*`|]\\([^)]*\\)|about [0-9.,]+|1/|HTTP/[0-9.]+|[A-Za-z]+[0-9]+");
+    private static final Pattern NOT_A_COPY = Pattern.compile(
+            "\\{[^}]*}|`[^`]*`|]\\([^)]*\\)|about [0-9.,]+|level [0-9]|0(\\.[0-9]+){2}|1/|HTTP/[0-9.]+|[A-Za-z]+[0-9]+");
 
     private static final Pattern HTTP_STATUS = Pattern.compile("\\b([45][0-9]{2}|2xx)\\b");
     private static final Pattern QUOTA = Pattern.compile("requireQuota\\(\\s*\"(\\w+)\"");
