@@ -3,7 +3,11 @@ package io.meridian.index.files;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 import org.apache.lucene.codecs.CodecUtil;
@@ -20,18 +24,23 @@ import org.apache.lucene.util.IOUtils;
  * A folder of memory-mapped Lucene files that returns only the bytes that were written.
  *
  * <p>Lucene has one checksum per file, which a query never checks. Opening a file here verifies that checksum, and
- * computes one for each block in the same pass. {@link VerifyingInput} checks a block whenever it reads it. The files
- * keep Lucene's format.
+ * computes one for each block in the same pass. {@link VerifyingInput} checks a block whenever it reads it, with
+ * the one exception of {@link VectorsInput}. The files keep Lucene's format.
  */
 final class VerifyingDirectory extends FilterDirectory {
     /** A random read copies and checks a whole block, and each block's checksum takes four bytes of heap. */
     static final int BLOCK_BYTES = 1 << 10;
 
+    /** Checking this many takes about a microsecond. */
+    private static final int SPOT_CHECK_BLOCKS = 8;
+
+    private final Path folder;
     private volatile boolean isDamaged;
 
     VerifyingDirectory(Path folder) throws IOException {
         // The node locks its whole data folder, and opens each index once.
         super(new MMapDirectory(folder, NoLockFactory.INSTANCE));
+        this.folder = folder;
     }
 
     /** Whether a read has failed its check. Lucene wraps the exception in several ways, so callers ask here. */
@@ -43,7 +52,7 @@ final class VerifyingDirectory extends FilterDirectory {
     public IndexInput openInput(String name, IOContext context) throws IOException {
         IndexInput mapped = in.openInput(name, context);
         try {
-            return new VerifyingInput(new OpenFile(mapped, context.hints().contains(ReadOnceHint.INSTANCE)));
+            return new VerifyingInput(new OpenFile(folder.resolve(name), mapped, context.hints().contains(ReadOnceHint.INSTANCE)));
         } catch (IOException | RuntimeException | InternalError failed) {
             IOUtils.closeWhileHandlingException(mapped);
             throw failed;
@@ -52,11 +61,16 @@ final class VerifyingDirectory extends FilterDirectory {
 
     /** A mapped file and the checksums of its blocks, which all of its inputs share. */
     final class OpenFile {
+        private final Path path;
         private final IndexInput mapped;
         private final boolean isConfined;
         private final int[] checksums;
+        private final AtomicLong spotChecked = new AtomicLong();
+        private volatile FileTime verifiedVersion;
 
-        private OpenFile(IndexInput mapped, boolean isConfined) throws IOException {
+        private OpenFile(Path path, IndexInput mapped, boolean isConfined) throws IOException {
+            this.path = path;
+            this.verifiedVersion = Files.getLastModifiedTime(path);
             this.isConfined = isConfined;
             this.mapped = mapped;
             long length = mapped.length();
@@ -89,6 +103,28 @@ final class VerifyingDirectory extends FilterDirectory {
         /** The whole file, unchecked. */
         IndexInput mapped() {
             return mapped;
+        }
+
+        /**
+         * Precedes unchecked reads. It checks the whole file if something has written to it, and otherwise the next few
+         * blocks in rotation, because a failing disk leaves no such trace.
+         */
+        void spotCheck() throws IOException {
+            FileTime version;
+            try {
+                version = Files.getLastModifiedTime(path);
+            } catch (NoSuchFileException _) {
+                // The mapping outlives the name.
+                version = verifiedVersion;
+            }
+            int count = version.equals(verifiedVersion) ? SPOT_CHECK_BLOCKS : checksums.length;
+            long first = spotChecked.getAndAdd(count);
+            IndexInput source = newSource();
+            byte[] block = new byte[BLOCK_BYTES];
+            for (int i = 0; i < count; i++) {
+                var _ = read(source, (first + i) % checksums.length * BLOCK_BYTES, block);
+            }
+            verifiedVersion = version;
         }
 
         /** Copies and checks the block that starts at an offset; returns its length. */

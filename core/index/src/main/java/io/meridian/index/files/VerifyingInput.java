@@ -14,7 +14,7 @@ import org.apache.lucene.util.BitUtil;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a range of a file of a {@link VerifyingDirectory} from a verified copy of one block. Not thread-safe. */
-final class VerifyingInput extends IndexInput implements RandomAccessInput {
+sealed class VerifyingInput extends IndexInput implements RandomAccessInput permits VectorsInput {
     private static final byte[] NO_BLOCK = {};
 
     private final VerifyingDirectory.OpenFile file;
@@ -35,7 +35,7 @@ final class VerifyingInput extends IndexInput implements RandomAccessInput {
         this(file.mapped().toString(), file, true, 0, file.mapped().length());
     }
 
-    private VerifyingInput(
+    VerifyingInput(
             String description, VerifyingDirectory.OpenFile file, boolean ownsFile, long offset, long length) {
         super(description);
         this.file = file;
@@ -60,15 +60,22 @@ final class VerifyingInput extends IndexInput implements RandomAccessInput {
         if (at < 0 || at >= length) {
             throw new EOFException("position " + at + " is outside " + this);
         }
-        if (source == null) {
-            source = file.newSource();
+        if (block.length == 0) {
             block = new byte[BLOCK_BYTES];
         }
         long start = (offset + at) & -BLOCK_BYTES;
         blockStart = start - offset;
         // A failed read must leave nothing usable.
         blockEnd = blockStart;
-        blockEnd = Math.min(length, blockStart + file.read(source, start, block));
+        blockEnd = Math.min(length, blockStart + file.read(source(), start, block));
+    }
+
+    /** The whole file, unchecked. */
+    final IndexInput source() {
+        if (source == null) {
+            source = file.newSource();
+        }
+        return source;
     }
 
     /** Reads a little-endian number that may span two blocks. */
@@ -201,16 +208,24 @@ final class VerifyingInput extends IndexInput implements RandomAccessInput {
     }
 
     @Override
-    public IndexInput slice(String description, long from, long bytes) {
+    public IndexInput slice(String description, long from, long bytes) throws IOException {
         Objects.checkFromIndexSize(from, bytes, length);
+        if (description.equals(VectorsInput.DESCRIPTION)) {
+            file.spotCheck();
+            return new VectorsInput(file, offset + from, bytes);
+        }
         return new VerifyingInput(toString(), file, false, offset + from, bytes);
     }
 
     @Override
     public VerifyingInput clone() {
         VerifyingInput clone = new VerifyingInput(toString(), file, false, offset, length);
-        clone.position = position;
+        clone.moveTo(this);
         return clone;
+    }
+
+    final void moveTo(VerifyingInput original) {
+        position = original.position;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Reply;
 import io.meridian.index.document.DocumentFields;
+import io.meridian.index.document.StoredVectors;
 import io.meridian.index.document.VectorField;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -44,6 +45,7 @@ public final class Neighbours {
     private final Snapshot snapshot;
     private final VectorField field;
     private final float[] target;
+    private final StoredVectors stored;
     private final Map<Integer, Vectors> bySegment = new HashMap<>();
 
     private final LongConsumer candidates;
@@ -56,8 +58,9 @@ public final class Neighbours {
         this.snapshot = snapshot;
         this.field = field;
         this.candidates = snapshot.budget().newPeak();
-        snapshot.budget().charge(2L * Float.BYTES * vector.length);
+        snapshot.budget().charge(4L * Float.BYTES * vector.length);
         this.target = field.prepared(vector);
+        this.stored = new StoredVectors(field);
     }
 
     /** Lets {@link #nearest} also find a few documents, by id, whose vectors the snapshot lacks. */
@@ -123,7 +126,13 @@ public final class Neighbours {
         candidates.accept(bytes);
         Query graphs = new KnnFloatVectorQuery(
                 field.name(), target, beam, visible instanceof MatchAllDocsQuery ? null : visible);
-        ScoreDoc[] found = snapshot.searcher().search(graphs, beam).scoreDocs;
+        ScoreDoc[] found;
+        try {
+            found = snapshot.searcher().search(graphs, beam).scoreDocs;
+        } catch (InternalError fault) {
+            // The JVM's form of SIGBUS.
+            throw new IOException("a mapped file of vectors cannot be read", fault);
+        }
         int ties = Math.min(count, found.length);
         while (ties < found.length && found[ties].score == found[count - 1].score) {
             ties++;
@@ -172,7 +181,7 @@ public final class Neighbours {
         }
         int doc = vectors.position.docID() < hit.doc() ? vectors.position.advance(hit.doc()) : hit.doc();
         return doc == hit.doc()
-                ? field.distance(target, vectors.values.vectorValue(vectors.position.index()))
+                ? field.distance(target, stored.read(vectors.values, vectors.position.index()))
                 : Double.NaN;
     }
 

@@ -5,6 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.Xxh3;
 import io.meridian.index.document.DocumentFields;
 import io.meridian.index.document.EmbeddingModel;
+import io.meridian.index.document.StoredVectors;
 import io.meridian.index.document.VectorField;
 import io.meridian.index.search.Hit;
 import java.io.IOException;
@@ -69,7 +70,7 @@ public record EmbeddedField(IndexedField text, VectorField vector) {
         KnnVectorValues.DocIndexIterator position = values.iterator();
         var _ = position.advance(hit.doc());
         return Optional.of(new Embedding(
-                Sortable.fromBytes(hash), values.vectorValue(position.index()).clone()));
+                Sortable.fromBytes(hash), new StoredVectors(vector).read(values, position.index())));
     }
 
     private String hashColumn() {
