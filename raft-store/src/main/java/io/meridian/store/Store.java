@@ -302,13 +302,14 @@ public final class Store implements AutoCloseable {
     }
 
     private Replica openOrRebuild(Membership membership, Optional<String> preferredLeader) throws StoreException {
+        Path directory = directories.of(membership);
+        directories.rebuildOf(membership).undoIfIntact(directory);
         try {
             return open(membership, preferredLeader);
         } catch (VoterMismatchException changed) {
             throw changed;
         } catch (StoreException refused) {
             folders.remove(membership.group());
-            Path directory = directories.of(membership);
             DamagedFileException damage = ReplicaCheck.damageIn(directory).orElseThrow(() -> refused);
             if (directories.rebuildOf(membership).begin(directory, damage)) {
                 return open(membership, preferredLeader);
@@ -321,7 +322,8 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Looks for damage when that is due, and advances the rebuilds of damaged replicas. Call it about once a second; it blocks on the disk and on peers.
+     * Looks for damage when that is due, and advances the rebuilds of damaged replicas. Call it about once a second;
+     * it blocks on the disk and on peers.
      *
      * @return whether a replica has stopped with damage, and will be rebuilt once the store is reopened
      */
@@ -344,7 +346,7 @@ public final class Store implements AutoCloseable {
                         new ReplaceCall(transport.self(), channels, replica).replace(options.node(), false);
                 LOG.info("replacing this node's damaged voter: {}", progress);
             } else if (folder.isRebuilding() && hasCaughtUp(replica)) {
-                rebuild.finish(folder, replica.incarnation());
+                rebuild.finish(folder, replica.incarnation(), replica.appliedIndex());
             }
         }
         return mustReopen;
@@ -672,8 +674,9 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Checks the replicas that peers could not rebuild, and transfers leadership away; blocks for a few seconds at most. Call it while other nodes can still
-     * reach this one; otherwise the transfer may fail, and they notice only that the leader is gone.
+     * Checks the replicas that peers could not rebuild, and transfers leadership away; blocks for a few seconds at most.
+     * Call it while other nodes can still reach this one; otherwise the transfer may fail, and they notice only that
+     * the leader is gone.
      */
     public void prepareShutdown() {
         forAllReplicas(replica -> {

@@ -10,8 +10,10 @@ import ch.qos.logback.core.read.ListAppender;
 import io.meridian.engine.Reply;
 import io.meridian.engine.apply.SnapshotReader;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.proto.ReplicaReport;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
+import io.meridian.store.log.SegmentLog;
 import io.meridian.store.snapshot.SnapshotInbox;
 import io.meridian.testkit.Await;
 import java.io.IOException;
@@ -52,6 +54,7 @@ final class DamagedReplicaTest {
             cluster.stop("b");
             cluster.start("b");
             awaitRebuilt(cluster, "b");
+            assertThat(cluster.directoryOf("b").resolve("kept")).doesNotExist();
             cluster.stop("a");
             assertThat(new TestClient().run(cluster, "GET k").replies()).containsExactly(Reply.Bulk.of("v"));
         }
@@ -66,7 +69,7 @@ final class DamagedReplicaTest {
             new TestClient().run(cluster, "SET k v");
             cluster.stop("a");
             cluster.stop("b");
-            damage(cluster.groupDirectoryOf("b").resolve("log").resolve("segments"));
+            damage(manifestOf(cluster, "b"));
 
             cluster.start("b");
             cluster.start("c");
@@ -76,7 +79,7 @@ final class DamagedReplicaTest {
                         return cluster.replicas().stream().anyMatch(Replica::isLeader);
                     }))
                     .isFalse();
-            assertThat(cluster.replica("b").degradation().orElseThrow()).contains("set its damaged replica aside");
+            assertThat(cluster.replica("b").degradation().orElseThrow()).contains("has a damaged replica");
             cluster.start("a");
             awaitRebuilt(cluster, "b");
             assertThat(TestClient.read(cluster.replica("b"), "GET k")).isEqualTo(Reply.Bulk.of("v"));
@@ -92,7 +95,7 @@ final class DamagedReplicaTest {
             cluster.awaitEqualDigests();
             voters.forEach(cluster::stop);
             for (String node : voters) {
-                damage(cluster.groupDirectoryOf(node).resolve("meta").resolve("vote"));
+                damage(manifestOf(cluster, node));
                 cluster.start(node);
             }
 
@@ -107,7 +110,106 @@ final class DamagedReplicaTest {
                 assertThat(find(cluster.directoryOf(node).resolve("damaged"), "segments"))
                         .exists();
             }
+
+            // Files that can be read again, or that an operator has put back, make the old replicas usable.
+            for (String node : voters) {
+                cluster.stop(node);
+                damage(find(cluster.directoryOf(node).resolve("damaged"), "segments"));
+                cluster.start(node);
+                assertThat(cluster.directoryOf(node).resolve("damaged")).isEmptyDirectory();
+            }
+            assertThat(new TestClient().run(cluster, "GET k").replies()).containsExactly(Reply.Bulk.of("v"));
         }
+    }
+
+    /** The two may have the only copies of an acknowledged write, and a failover continues from the longest log. */
+    @Test
+    void votersWithDamagedVotesOfferTheirLogsToAFailoverButElectNobody() throws Exception {
+        try (StoreCluster cluster = StoreCluster.started(directory)) {
+            cluster.awaitEqualDigests();
+            cluster.stop("c");
+            new TestClient().run(cluster, "SET k v");
+            long written = cluster.leader().appliedIndex();
+            List<String> damaged = List.of("a", "b");
+            damaged.forEach(cluster::stop);
+            for (String node : damaged) {
+                damage(cluster.groupDirectoryOf(node).resolve("meta").resolve("vote"));
+                cluster.start(node);
+            }
+            cluster.start("c");
+
+            assertThat(Await.holdsWithin(
+                            Duration.ofSeconds(3),
+                            () -> cluster.replicas().stream().anyMatch(Replica::isLeader)))
+                    .isFalse();
+            for (String node : damaged) {
+                ReplicaReport report = cluster.replica(node).members().report(true);
+                assertThat(report.getVotes()).isFalse();
+                assertThat(report.getIsStopped()).isFalse();
+                assertThat(report.getTermsList()).anyMatch(end -> end.getIndex() >= written);
+            }
+        }
+    }
+
+    /** A lack of permission or of descriptors fails a listing too, and may do so on all nodes at once. */
+    @Test
+    void snapshotsThatCannotBeListedAreNoReasonForARebuild() throws Exception {
+        try (StoreCluster cluster = StoreCluster.started(directory)) {
+            for (int i = 0; i < 2; i++) {
+                new TestClient().run(cluster, "SET k " + i);
+                cluster.awaitEqualDigests();
+                awaitSnapshot(cluster.replica("b"));
+            }
+            cluster.stop("b");
+            Path replica = cluster.groupDirectoryOf("b");
+            try (SegmentLog log = SegmentLog.open(replica.resolve("log"), _ -> {})) {
+                log.compactBefore(2);
+            }
+            Files.move(replica.resolve("snapshot"), directory.resolve("elsewhere"));
+            Files.createSymbolicLink(replica.resolve("snapshot"), replica.resolve("snapshot"));
+
+            assertThatThrownBy(() -> cluster.start("b")).isInstanceOf(StoreException.class);
+            assertThat(cluster.directoryOf("b").resolve("damaged")).doesNotExist();
+        }
+    }
+
+    @Test
+    void aDamagedLearnerIsKeptIfItHadMoreThanTheGroupHas() throws Exception {
+        try (StoreCluster cluster = StoreCluster.started(directory)) {
+            new TestClient().run(cluster, "SET k v");
+            cluster.awaitEqualDigests();
+            cluster.stop("far");
+            // As if the voters had returned with older copies of their directories.
+            ReplicaFolder.inspect(cluster.groupDirectoryOf("far"))
+                    .persistCommitIndex(1_000_000, cluster.leader().incarnation());
+
+            cluster.start("far");
+
+            awaitRebuilt(cluster, "far");
+            assertThat(cluster.directoryOf("far").resolve("kept")).isNotEmptyDirectory();
+        }
+    }
+
+    @Test
+    void aLearnerWithADamagedVoteKeepsItsLog() throws Exception {
+        try (StoreCluster cluster = StoreCluster.started(directory)) {
+            cluster.awaitEqualDigests();
+            String id = ReplicaFolder.inspect(cluster.groupDirectoryOf("far")).replicaId();
+            cluster.stop("far");
+            damage(cluster.groupDirectoryOf("far").resolve("meta").resolve("vote"));
+
+            cluster.start("far");
+
+            awaitRebuilt(cluster, "far");
+            assertThat(ReplicaFolder.inspect(cluster.groupDirectoryOf("far")).replicaId())
+                    .isEqualTo(id);
+            new TestClient().run(cluster, "SET k v");
+            cluster.awaitEqualDigests();
+        }
+    }
+
+    private static Path manifestOf(StoreCluster cluster, String node) {
+        return cluster.groupDirectoryOf(node).resolve("log").resolve(SegmentLog.MANIFEST);
     }
 
     @Test

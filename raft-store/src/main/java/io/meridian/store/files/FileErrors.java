@@ -15,6 +15,15 @@ public final class FileErrors {
 
     private FileErrors() {}
 
+    /**
+     * Whether the device has failed ({@code EIO}), as at a bad sector. Java reports only the C library's text, so this
+     * is false if that is translated.
+     */
+    public static boolean isDeviceError(IOException failed) {
+        String text = String.valueOf(failed.getMessage());
+        return text.endsWith("Input/output error") || text.endsWith("I/O error");
+    }
+
     /** The reason, worded to follow "… cannot be used: ". */
     public static String text(IOException failed) {
         return switch (failed) {

@@ -109,6 +109,7 @@ public final class IdentityFile {
         } catch (CharacterCodingException _) {
             throw new DamagedFileException(path, "it is not text");
         } catch (IOException unreadable) {
+            DamagedFileException.throwIfDeviceError(path, unreadable);
             throw new StoreException(path + " cannot be read: " + FileErrors.text(unreadable), unreadable);
         }
         int end = text.lastIndexOf(CHECKSUM);

@@ -4,7 +4,9 @@ package io.meridian.store.files;
 import io.meridian.proto.Epoch;
 import io.meridian.store.log.SegmentLog;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
@@ -388,8 +390,25 @@ public final class ReplicaFolder {
     /** The indexes of the snapshots in a directory, which need not exist. */
     public static NavigableSet<Long> snapshotsIn(Path snapshots) {
         String[] names = snapshots.toFile().list();
+        return indexesOf(names == null ? List.of() : List.of(names));
+    }
+
+    /** Like {@link #newestSnapshot}, but does not mistake a folder that cannot be listed for an empty one. */
+    public long listNewestSnapshot() throws IOException {
+        try (Stream<Path> folders = Files.list(snapshot())) {
+            NavigableSet<Long> all = indexesOf(
+                    folders.map(folder -> folder.getFileName().toString()).toList());
+            return all.isEmpty() ? 0 : all.last();
+        } catch (NoSuchFileException _) {
+            return 0;
+        } catch (UncheckedIOException failed) {
+            throw failed.getCause();
+        }
+    }
+
+    private static NavigableSet<Long> indexesOf(List<String> names) {
         NavigableSet<Long> indexes = new TreeSet<>();
-        for (String name : names == null ? new String[0] : names) {
+        for (String name : names) {
             if (name.startsWith(SNAPSHOT_PREFIX)) {
                 indexes.add(Long.parseLong(name.substring(SNAPSHOT_PREFIX.length())));
             }
@@ -472,6 +491,11 @@ public final class ReplicaFolder {
     }
 
     public Path voteFile() {
-        return meta().resolve(VoteFile.NAME);
+        return voteFileIn(directory);
+    }
+
+    /** The same for the directory of a replica that is not open. */
+    public static Path voteFileIn(Path directory) {
+        return directory.resolve("meta").resolve(VoteFile.NAME);
     }
 }

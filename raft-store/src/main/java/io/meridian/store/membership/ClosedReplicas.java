@@ -33,10 +33,19 @@ public record ClosedReplicas(Path store) {
      */
     public record Stored(Path directory, String group, long since, long epoch) {}
 
-    /** The directories of all replicas, running or not, except those that are unreadable or were renamed by hand. */
+    /**
+     * The directories of all replicas, running, closed or damaged, except those that are unreadable or were renamed by
+     * hand.
+     */
     public List<Stored> list() {
+        List<Stored> all = listIn(store.resolve("groups"));
+        all.addAll(listIn(ReplicaRebuild.damagedIn(store)));
+        return all;
+    }
+
+    private static List<Stored> listIn(Path parent) {
         List<Stored> all = new ArrayList<>();
-        File[] directories = store.resolve("groups").toFile().listFiles();
+        File[] directories = parent.toFile().listFiles();
         for (File directory : directories == null ? new File[0] : directories) {
             try {
                 Map<String, String> identity =

@@ -124,7 +124,7 @@ public final class GroupJoin {
     /** Why the replica is not serving yet, for the operator; empty once it has joined the group. */
     public Optional<String> degradation() {
         if (folder.isRebuilding() && !freshness.isKnown()) {
-            return Optional.of("has set its damaged replica aside, and is waiting for a new copy. If a majority of the "
+            return Optional.of("has a damaged replica, and is waiting for a leader to rebuild it. If a majority of the "
                     + "other voters cannot run, 'bin/meridian admin failover --group " + group
                     + " --to REGION' continues from the best copy");
         }

@@ -10,10 +10,10 @@ import io.meridian.store.files.VoteFile;
 import io.meridian.store.log.Folders;
 import io.meridian.store.raft.ReplicaCheck;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +24,9 @@ import org.slf4j.LoggerFactory;
  * may have lost a vote or an acknowledged entry, so the new replica takes a new directory id and is admitted as a new
  * member, as after a lost disk. That needs no operator here: an empty directory may be a volume that failed to mount,
  * but a wrong checksum cannot be.
+ *
+ * <p>If only the vote is damaged, the replica keeps its log, which may be the best that a failover finds. An empty file
+ * then takes the directory's place in {@code damaged}.
  *
  * @param store the directory of the store
  * @param node this node
@@ -50,7 +53,7 @@ public record ReplicaRebuild(Path store, String node, Membership membership) {
     public boolean isPossible() {
         return (!isVoter() || membership.voters().size() >= 3)
                 && !membership.epoch().getSource().equals(node)
-                && !Files.exists(damaged());
+                && !Files.isDirectory(damaged());
     }
 
     private boolean isVoter() {
@@ -59,29 +62,72 @@ public record ReplicaRebuild(Path store, String node, Membership membership) {
 
     /** Makes the directory of a replica that does not start usable, if that loses nothing. Returns whether it has. */
     public boolean begin(Path directory, DamagedFileException damage) throws StoreException {
+        boolean isVote = damage.file().endsWith(VoteFile.NAME);
         try {
-            if (isPossible()) {
-                Files.createDirectories(damagedIn(store));
-                Folders.sync(store);
-                Files.move(directory, damaged(), StandardCopyOption.ATOMIC_MOVE);
-                Folders.sync(damagedIn(store));
-                Folders.sync(directory.resolveSibling("."));
+            if (!isPossible()) {
+                return isVote
+                        && membership.voters().equals(List.of(node))
+                        && replaceVote(ReplicaFolder.inspect(directory), damage);
+            }
+            Files.createDirectories(damagedIn(store));
+            Folders.sync(store);
+            if (isVote) {
+                rejoinWithLog(ReplicaFolder.inspect(directory), damage);
+            } else {
+                Files.deleteIfExists(damaged());
+                move(directory, damaged());
                 LOG.error(
                         "group {}: {}. This node copies the group from its peers again, and keeps the old replica in {}"
                                 + " until then. Check the disk",
                         membership.group(),
                         damage.getMessage(),
                         damaged());
-                return true;
             }
-            return isVoter()
-                    && membership.voters().size() == 1
-                    && damage.file().endsWith(VoteFile.NAME)
-                    && replaceVote(ReplicaFolder.inspect(directory), damage);
+            return true;
         } catch (IOException failed) {
             throw new StoreException(
                     damage.getMessage() + ", and cannot be replaced: " + FileErrors.text(failed), failed);
         }
+    }
+
+    private static void move(Path from, Path to) throws IOException {
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        Folders.sync(to.resolveSibling("."));
+        Folders.sync(from.resolveSibling("."));
+    }
+
+    /** The vote is written last, so a start after a crash repeats all of this. */
+    private void rejoinWithLog(ReplicaFolder folder, DamagedFileException damage) throws IOException {
+        // Not by its present role: Raft may still count a voter that the topology has demoted.
+        if (folder.directoryId() != 0 || membership.initialVoters().contains(node)) {
+            folder.takeNewDirectoryId();
+        }
+        Files.write(damaged(), new byte[0]);
+        Folders.sync(damagedIn(store));
+        VoteFile.write(folder.meta(), ReplicaCheck.lastTerm(folder));
+        LOG.error(
+                "group {}: {}. This node keeps its log, and joins the group again. Check the disk",
+                membership.group(),
+                damage.getMessage());
+    }
+
+    /**
+     * Puts the old replica back if it is intact again, and no leader has reached the new one. Read errors can pass, and
+     * can strike most voters at once. To Raft, the old replica has only been down.
+     */
+    public void undoIfIntact(Path directory) throws StoreException {
+        if (!Files.isDirectory(damaged())
+                || !Files.notExists(ReplicaFolder.voteFileIn(directory))
+                || !ReplicaCheck.isIntact(damaged())) {
+            return;
+        }
+        new ClosedReplicas(store).delete(directory);
+        try {
+            move(damaged(), directory);
+        } catch (IOException failed) {
+            throw new StoreException(damaged() + " cannot be put back: " + FileErrors.text(failed), failed);
+        }
+        LOG.warn("group {}: the replica in {} is intact, and is in use again", membership.group(), damaged());
     }
 
     /** A sole voter has voted only for itself, and never uses a term twice if it continues beyond its log's last. */
@@ -119,34 +165,36 @@ public record ReplicaRebuild(Path store, String node, Membership membership) {
      * Disposes of the damaged replica once the new one has all of the group's data. It is kept if it may have writes
      * that the group lacks.
      */
-    public void finish(ReplicaFolder rebuilt, long incarnation) {
-        if (isOfOtherHistory(incarnation)) {
+    public void finish(ReplicaFolder rebuilt, long incarnation, long appliedIndex) {
+        if (Files.isDirectory(damaged()) && mayHaveMore(incarnation, appliedIndex)) {
             keep("it is damaged, and the group may have lost writes since it last ran");
         } else {
-            try {
-                Folders.deleteAll(damaged());
-                LOG.info("group {}: this node's replica is rebuilt, and the damaged one deleted", membership.group());
-            } catch (IOException | UncheckedIOException failed) {
-                LOG.warn("{} is not needed any more, but cannot be deleted: {}", damaged(), failed.toString());
-            }
+            new ClosedReplicas(store).delete(damaged());
+            LOG.info("group {}: this node's replica is rebuilt", membership.group());
         }
         rebuilt.setRebuilding(Files.exists(damaged()));
     }
 
-    private boolean isOfOtherHistory(long incarnation) {
+    private boolean mayHaveMore(long incarnation, long appliedIndex) {
         long epoch = membership.epoch().getNumber();
+        // A group can bootstrap again without its learners, but not without one of its voters.
+        boolean mayHaveBootstrapped = !isVoter();
         try {
             ReplicaFolder old = ReplicaFolder.inspect(damaged());
-            return old.epoch() != epoch || (old.incarnation() != 0 && old.incarnation() != incarnation);
+            return old.epoch() != epoch
+                    || old.persistedCommitIndex() > appliedIndex
+                    || (old.incarnation() == 0 ? mayHaveBootstrapped : old.incarnation() != incarnation);
         } catch (StoreException _) {
-            return epoch != 0;
+            return epoch != 0 || mayHaveBootstrapped;
         }
     }
 
     /** Moves the damaged replica, if any, to the kept ones, which the doctor reports. */
     public void keep(String why) {
-        if (Files.exists(damaged())) {
+        if (Files.isDirectory(damaged())) {
             new ClosedReplicas(store).keep(damaged(), membership.group(), why);
+        } else if (Files.exists(damaged())) {
+            new ClosedReplicas(store).delete(damaged());
         }
     }
 }

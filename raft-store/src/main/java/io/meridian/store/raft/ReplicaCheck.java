@@ -26,8 +26,9 @@ import org.slf4j.LoggerFactory;
  * Finds damage in the files from which Raft starts a replica: its identity, snapshot, log and vote. It reads all of
  * them, and changes nothing.
  *
- * <p>Only a missing file or a wrong checksum counts. A file of a newer version, a lack of permission or of memory, and
- * any other failure to read do not, because an operator can correct those without losing the replica.
+ * <p>Only a missing file, a wrong checksum or a device error counts. A file of a newer version, a lack of permission or
+ * of descriptors, and any other failure to read do not, because an operator can correct those without losing the
+ * replica.
  */
 public final class ReplicaCheck {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaCheck.class);
@@ -53,6 +54,16 @@ public final class ReplicaCheck {
         }
     }
 
+    /** Whether all of a replica's files can be read, and none is damaged. */
+    public static boolean isIntact(Path directory) {
+        try {
+            verify(ReplicaFolder.inspect(directory));
+            return true;
+        } catch (IOException | StoreException _) {
+            return false;
+        }
+    }
+
     private static void verify(ReplicaFolder folder) throws IOException, StoreException {
         if (!folder.hasStarted() && !Files.exists(folder.log())) {
             return;
@@ -60,21 +71,41 @@ public final class ReplicaCheck {
         if (Files.exists(folder.log().resolve(ReplicaFolder.EARLIER_LOG))) {
             throw new StoreException("it has a log of an earlier release");
         }
-        long snapshotIndex = folder.newestSnapshot();
-        if (snapshotIndex > 0) {
-            verify(OfflineSnapshot.at(folder.snapshot(), snapshotIndex));
-        }
-        SegmentLog.Extent log = SegmentLog.verify(folder.log());
+        long snapshotIndex = verifySnapshot(folder);
+        SegmentLog.Extent log = verifyLog(folder);
         if (log.firstIndex() > snapshotIndex + 1) {
             throw new DamagedFileException(
                     folder.snapshot(), "it lacks the snapshot of the entries before " + log.firstIndex());
         }
-        if (!folder.isComplete(log.lastIndex())) {
+        if (Math.max(log.lastIndex(), snapshotIndex) < folder.persistedCommitIndex()) {
             throw new DamagedFileException(
                     log.lastFile(), "it lacks the entries up to " + folder.persistedCommitIndex());
         }
         if (folder.hasStarted() || folder.hasVoted()) {
             var _ = new IdentityFile(folder.meta(), VoteFile.NAME).read();
+        }
+    }
+
+    private static SegmentLog.Extent verifyLog(ReplicaFolder folder) throws IOException, StoreException {
+        try {
+            return SegmentLog.verify(folder.log());
+        } catch (IOException failed) {
+            DamagedFileException.throwIfDeviceError(folder.log(), failed);
+            throw failed;
+        }
+    }
+
+    /** Returns the index of the newest snapshot; 0 if there is none. */
+    private static long verifySnapshot(ReplicaFolder folder) throws IOException, StoreException {
+        try {
+            long index = folder.listNewestSnapshot();
+            if (index > 0) {
+                verify(OfflineSnapshot.at(folder.snapshot(), index));
+            }
+            return index;
+        } catch (IOException failed) {
+            DamagedFileException.throwIfDeviceError(folder.snapshot(), failed);
+            throw failed;
         }
     }
 
@@ -91,7 +122,7 @@ public final class ReplicaCheck {
 
     /** The term of the last entry in an intact log and snapshot; 0 if there is none. */
     public static long lastTerm(ReplicaFolder folder) throws IOException {
-        long snapshotIndex = folder.newestSnapshot();
+        long snapshotIndex = folder.listNewestSnapshot();
         long snapshotTerm = snapshotIndex == 0
                 ? 0
                 : OfflineSnapshot.at(folder.snapshot(), snapshotIndex).meta().getLastIncludedTerm();
