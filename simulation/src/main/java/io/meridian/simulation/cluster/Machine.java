@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,7 @@ public final class Machine {
     private @Nullable SimulatedProcess process;
     private @Nullable Node node;
     private boolean hasLostDisk;
+    private BooleanSupplier mayRefuseDamage = () -> false;
     private boolean isEnabled;
     private int holds;
     private int failedSyncsAtStart;
@@ -104,6 +106,11 @@ public final class Machine {
     public void loseDisk() {
         disk.wipe();
         hasLostDisk = true;
+    }
+
+    /** Has the operator replace the disk if the node refuses to start with a damaged file, and is right to. */
+    public void loseDiskIfRefused(BooleanSupplier isRight) {
+        mayRefuseDamage = isRight;
     }
 
     public boolean hasLostDisk() {
@@ -187,7 +194,9 @@ public final class Machine {
             started.skipBootstrapCheck();
             node = started;
         } catch (StartException | RuntimeException failed) {
-            if (!hasDiskErrors()) {
+            boolean needsDisk =
+                    String.valueOf(failed.getMessage()).contains(" is damaged: ") && mayRefuseDamage.getAsBoolean();
+            if (!hasDiskErrors() && !needsDisk) {
                 throw Invariant.NO_CRASH.violated(
                         name() + " does not start: " + ViolationException.stackTraceOf(failed));
             }
@@ -196,6 +205,9 @@ public final class Machine {
             var _ = scheduler.after(RESTART_PAUSE_NANOS, () -> {
                 if (!exited.isKilled()) {
                     kill();
+                    if (needsDisk) {
+                        loseDisk();
+                    }
                     startIfDue();
                 }
             });

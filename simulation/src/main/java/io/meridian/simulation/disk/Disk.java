@@ -5,6 +5,7 @@ import io.meridian.simulation.runtime.Scheduler;
 import java.io.IOException;
 import java.io.SyncFailedException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -33,6 +34,8 @@ public final class Disk {
     private final boolean mayLosePower;
     // By file key, in the order of opening, because the keys differ from run to run.
     private final Map<Object, UnsyncedWrites> files = new LinkedHashMap<>();
+    // By file key. They stay open, so that no new file gets the same key.
+    private final Map<Object, FileChannel> unreadable = new LinkedHashMap<>();
     private long slowSyncNanos;
     private boolean failsSyncs;
     private int failedSyncs;
@@ -93,6 +96,20 @@ public final class Disk {
     /** Like {@link #damage(Pattern)}, but deletes the files. */
     public List<Path> delete(Pattern paths) {
         return change(paths, Files::deleteIfExists);
+    }
+
+    /** Like {@link #damage(Pattern)}, but reading the files fails, as at a bad sector. */
+    public List<Path> failReads(Pattern paths) {
+        return change(
+                paths,
+                file -> unreadable.put(
+                        Files.readAttributes(file, BasicFileAttributes.class).fileKey(), FileChannel.open(file)));
+    }
+
+    void requireReadable(BasicFileAttributes file) throws IOException {
+        if (unreadable.containsKey(file.fileKey())) {
+            throw new IOException("Input/output error");
+        }
     }
 
     private List<Path> damage(Pattern paths, Consumer<byte[]> change) {
@@ -159,6 +176,10 @@ public final class Disk {
                 file.close();
             }
             files.clear();
+            for (FileChannel file : unreadable.values()) {
+                file.close();
+            }
+            unreadable.clear();
             Disks.delete(unmounted());
             Disks.delete(folder);
         } catch (IOException failed) {

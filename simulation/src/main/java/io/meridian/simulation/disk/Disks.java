@@ -134,6 +134,9 @@ public final class Disks implements FileHandler, AutoCloseable {
             }
         }
         process.own(open);
+        if (disk != null && !isWritable) {
+            disk.requireReadable(attributes);
+        }
         if (file.startsWith(backupTarget.folder())) {
             backupTarget.requireAvailable();
             if (backupTarget.isOfDatabase(file)) {

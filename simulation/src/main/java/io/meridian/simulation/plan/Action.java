@@ -53,6 +53,8 @@ public enum Action {
     COLD_VALUES(Kind.FAULT),
     /** Has values go cold on one node, and damages their files there. */
     DAMAGED_COLD_FILE(Kind.FAULT),
+    /** Stops a node, and damages its votes, logs or snapshots. One peer may lag, and another be down. */
+    DAMAGED_REPLICA(Kind.FAULT),
     NODE_PARTITION(Kind.FAULT),
     ONE_WAY_PARTITION(Kind.FAULT),
     REGION_PARTITION(Kind.FAULT),

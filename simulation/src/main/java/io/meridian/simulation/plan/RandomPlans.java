@@ -415,6 +415,7 @@ public final class RandomPlans {
         boolean needsVoters = actions.contains(Action.LOST_DISK)
                 || actions.contains(Action.DAMAGED_SLEEP_FILE)
                 || actions.contains(Action.DAMAGED_COLD_FILE)
+                || actions.contains(Action.DAMAGED_REPLICA)
                 || random.nextInt(3) == 0;
         if (actions.contains(Action.REPLACE_VOTERS)) {
             // Each leaves a node without a vote.

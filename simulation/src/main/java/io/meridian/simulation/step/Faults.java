@@ -260,6 +260,70 @@ final class Faults {
         CUT_SHORT
     }
 
+    Effect damageReplicas(Attempt attempt) {
+        Machine node = dispensable(attempt).orElse(null);
+        if (node == null) {
+            return Effect.NONE;
+        }
+        hasLostCopy = true;
+        ReplicaDamage kind = attempt.oneOf(List.of(ReplicaDamage.values()));
+        List<Machine> peers = cluster.machinesOf(node.region()).stream()
+                .filter(peer -> !peer.equals(node))
+                .toList();
+        List<Machine> down = new ArrayList<>(List.of(node));
+        if (attempt.random().nextBoolean() && peers.size() > 1) {
+            // The damaged node and the peer that lags are then a majority that lacks acknowledged writes.
+            announce(attempt, peers.getFirst() + " is cut off until " + peers.getLast() + " crashes");
+            Runnable reconnect = isolate(peers.getFirst().host()::equals);
+            scheduler.sleep(4_000);
+            down.add(peers.getLast());
+            down.forEach(Machine::hold);
+            reconnect.run();
+        } else if (attempt.random().nextBoolean()) {
+            node.hold();
+        } else {
+            node.shutDownAndHold();
+        }
+        List<Path> damaged = kind.applyTo(node.disk());
+        announce(attempt, down + " stop; " + kind + ": " + damaged);
+        // A change or a failover may leave a group that cannot do without this replica.
+        Optional<Long> version = settledVersion();
+        node.loseDiskIfRefused(() -> version.isEmpty() || !version.equals(settledVersion()));
+        down.removeFirst().release();
+        Effect effect = lastUntil(attempt, () -> down.forEach(Machine::release));
+        return damaged.isEmpty() ? Effect.NONE : effect;
+    }
+
+    private Optional<Long> settledVersion() {
+        return cluster.topology().filter(known -> !known.isChanging()).map(Topology::version);
+    }
+
+    private enum ReplicaDamage {
+        VOTE_CHANGED,
+        VOTE_UNREADABLE,
+        MANIFEST_CHANGED,
+        LOG_MISSING,
+        LOG_UNREADABLE,
+        SNAPSHOT_CUT_SHORT,
+        SNAPSHOT_UNREADABLE;
+
+        List<Path> applyTo(Disk disk) {
+            return switch (this) {
+                case VOTE_CHANGED -> disk.damage(ofReplicas("meta/vote"));
+                case VOTE_UNREADABLE -> disk.failReads(ofReplicas("meta/vote"));
+                case MANIFEST_CHANGED -> disk.damage(ofReplicas("log/segments"));
+                case LOG_MISSING -> disk.delete(ofReplicas("log/.+\\.entries"));
+                case LOG_UNREADABLE -> disk.failReads(ofReplicas("log/.+\\.entries"));
+                case SNAPSHOT_CUT_SHORT -> disk.truncate(ofReplicas("snapshot/snapshot_\\d+/keyspace"), 5);
+                case SNAPSHOT_UNREADABLE -> disk.failReads(ofReplicas("snapshot/snapshot_\\d+/keyspace"));
+            };
+        }
+
+        private static Pattern ofReplicas(String files) {
+            return Pattern.compile("store/groups/[^/]+/" + files);
+        }
+    }
+
     private Runnable add(LinkFault fault) {
         cluster.network().add(fault);
         return () -> cluster.network().remove(fault);

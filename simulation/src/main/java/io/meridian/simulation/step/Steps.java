@@ -286,6 +286,7 @@ public final class Steps {
             case STALLED_REPAIR -> faults.stallRepairs(attempt, replicas);
             case BACKUP_OUTAGE -> faults.failBackupTarget(attempt);
             case COLD_VALUES -> faults.forceValuesCold(attempt);
+            case DAMAGED_REPLICA -> faults.damageReplicas(attempt);
             case DAMAGED_COLD_FILE -> faults.damageColdFiles(attempt);
             case DAMAGED_SLEEP_FILE -> faults.damageSleepFile(attempt, admin);
             case NODE_PARTITION -> faults.partitionNode(attempt);
