@@ -6,6 +6,7 @@ import io.meridian.engine.apply.SleepFile;
 import io.meridian.engine.apply.WriteOutcomes.Outcome;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Replay;
+import io.meridian.store.files.DamagedFileException;
 import io.meridian.store.files.IdentityFile;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.log.Folders;
@@ -105,7 +106,15 @@ public record LostFolder(Path path) {
      * Whether version 0.1 wrote the folder. Its {@code .resp} files then have all writes, whether safe to pipe or not.
      */
     public boolean isRespOnly() {
-        return !Files.exists(path.resolve(WritesFile.NAME));
+        return ownFile().isEmpty();
+    }
+
+    /** The file of writes or, if that is lost, another that version 0.1 never wrote. */
+    private Optional<Path> ownFile() {
+        return Stream.of(WritesFile.NAME, MovesFile.NAME)
+                .map(path::resolve)
+                .filter(Files::exists)
+                .findFirst();
     }
 
     /** When the node saved the writes. */
@@ -114,8 +123,9 @@ public record LostFolder(Path path) {
     }
 
     private List<Path> files() throws IOException {
-        if (!isRespOnly()) {
-            return List.of(path.resolve(WritesFile.NAME));
+        Optional<Path> own = ownFile();
+        if (own.isPresent()) {
+            return List.of(own.get());
         }
         List<Path> files = new ArrayList<>(list(path));
         files.removeIf(file -> !file.getFileName().toString().matches("database-\\d+(-watched)?\\.resp"));
@@ -182,8 +192,11 @@ public record LostFolder(Path path) {
         IdentityFile file = new IdentityFile(path, COVERAGE);
         try {
             return file.exists() && Boolean.parseBoolean(file.read().get(fact));
-        } catch (StoreException damaged) {
-            throw new IOException(damaged.getMessage(), damaged);
+        } catch (DamagedFileException _) {
+            // The folder then counts as incomplete, and its export writes the file again.
+            return false;
+        } catch (StoreException unreadable) {
+            throw new IOException(unreadable.getMessage(), unreadable);
         }
     }
 

@@ -13,7 +13,7 @@ import java.util.TreeSet;
 
 /** Stores a folder's {@link LostMoves}, as lines of {@code database=group epoch targets hasReceived copied}. */
 final class MovesFile {
-    private static final String NAME = "moves";
+    static final String NAME = "moves";
 
     private MovesFile() {}
 
