@@ -23,6 +23,9 @@ record Cell(Setup setup, FileKind kind, Damage damage, boolean isRunning) {
 
     /** A node's own files do not depend on its role, and only a replica whose learner is down retains snapshots. */
     private static boolean isDistinct(Setup setup, FileKind kind) {
+        if (setup == Setup.SET_ASIDE || kind.isSetAside()) {
+            return setup == Setup.SET_ASIDE && kind.isSetAside();
+        }
         return switch (kind) {
             case RETENTION, RETAINED_SNAPSHOT -> setup == Setup.RETAINING;
             // Nobody asks a sole voter to remember it.

@@ -33,7 +33,10 @@ record Contents(LocalCluster cluster, String node) {
             """;
 
     /** Few enough that the doctor lists all of them. */
-    private static final int KEYS = 8;
+    static final int KEYS = 8;
+
+    /** Enough for the vectors to be a large part of the index's files. */
+    private static final int DIMENSIONS = 128;
 
     private static final String TOPIC = "events";
 
@@ -60,12 +63,17 @@ record Contents(LocalCluster cluster, String node) {
         }
     }
 
-    private static String keyOf(Part part, int number) {
+    static String keyOf(Part part, int number) {
         return part + ":" + number;
     }
 
     private static String valueOf(Part part, int number) {
         return (keyOf(part, number) + "/").repeat(50);
+    }
+
+    /** Any four letters are a finite number. */
+    private static String vectorOf(int number) {
+        return ("AA" + (char) ('A' + number) + "A").repeat(DIMENSIONS);
     }
 
     private Client client(Part part) {
@@ -86,8 +94,9 @@ record Contents(LocalCluster cluster, String node) {
         switch (part) {
             case TOPIC -> produce();
             case INDEXED -> {
-                write(part, 1, _ -> "FT.CREATE i PREFIX 1 INDEXED: SCHEMA n NUMERIC");
-                write(part, KEYS, i -> "HSET %s n %d v %s".formatted(keyOf(part, i), i, valueOf(part, i)));
+                String vector = "e VECTOR HNSW 6 TYPE FLOAT32 DIM " + DIMENSIONS + " DISTANCE_METRIC L2";
+                write(part, 1, _ -> "FT.CREATE i PREFIX 1 INDEXED: SCHEMA n NUMERIC " + vector);
+                write(part, KEYS, i -> "HSET %s n %d v %s e %s".formatted(keyOf(part, i), i, valueOf(part, i), vectorOf(i)));
             }
             case DERIVED -> {
                 String script = "\"return redis.call('GET', 'COLD:0') and redis.call('SET', KEYS[1], ARGV[1])\"";
@@ -140,14 +149,16 @@ record Contents(LocalCluster cluster, String node) {
         try (Client client = client(part)) {
             for (int i = 0; i < KEYS; i++) {
                 String key = keyOf(part, i);
-                answers.add(
-                        part == Part.INDEXED
-                                ? new Answer(
-                                        part,
-                                        key,
-                                        "[1, %s, [v, %s]]".formatted(key, valueOf(part, i)),
-                                        client.run("FT.SEARCH i \"@n:[%d %1$d]\" RETURN 1 v".formatted(i)))
-                                : new Answer(part, key, valueOf(part, i), client.run("GET " + key)));
+                if (part == Part.INDEXED) {
+                    String byNumber = "FT.SEARCH i \"@n:[%d %1$d]\" RETURN 1 v".formatted(i);
+                    String nearest = "FT.SEARCH i \"*=>[KNN 1 @e $q AS d]\" PARAMS 2 q %s RETURN 1 d DIALECT 2"
+                            .formatted(vectorOf(i));
+                    answers.add(new Answer(
+                            part, key, "[1, %s, [v, %s]]".formatted(key, valueOf(part, i)), client.run(byNumber)));
+                    answers.add(new Answer(part, key, "[1, %s, [d, 0]]".formatted(key), client.run(nearest)));
+                } else {
+                    answers.add(new Answer(part, key, valueOf(part, i), client.run("GET " + key)));
+                }
             }
         }
         return answers;

@@ -39,7 +39,15 @@ enum FileKind {
     COLD_FILE("@cold/cold-[^/]+", Part.COLD),
     REPLAY_COPIES("@replay/copies-\\d+"),
     TOPIC_SEGMENT("@topics/db-[^/]+\\.log", Part.TOPIC),
-    TOPIC_EXTENTS("@topics/extents", Part.TOPIC);
+    TOPIC_EXTENTS("@topics/extents", Part.TOPIC),
+    LOST_WRITES("store/lost/[^/]+/writes"),
+    LOST_COVERAGE("store/lost/[^/]+/coverage"),
+    LOST_FINDINGS("store/lost/[^/]+/(refused|baselines|moves)"),
+    LOST_EXPORT("store/lost/[^/]+/database-[^/]+"),
+    LOST_REPLICA("store/lost/[^/]+/replica/.+"),
+    KEPT_LOG("store/kept/[^/]+/replica/log/.+"),
+    KEPT_SNAPSHOT("store/kept/[^/]+/replica/snapshot/.+"),
+    KEPT_OTHER("store/kept/[^/]+/replica/.+");
 
     private final Pattern path;
     private final boolean isOfReplica;
@@ -63,6 +71,10 @@ enum FileKind {
 
     boolean isOfReplica() {
         return isOfReplica;
+    }
+
+    boolean isSetAside() {
+        return path.pattern().matches("store/(lost|kept)/.*");
     }
 
     /** The parts of which the file may have the only copy. */

@@ -11,6 +11,8 @@ enum Setup {
     ALONE,
     /** The only voter. Its learner is down, so it retains old snapshots. */
     RETAINING,
+    /** The only node. It also has what {@link SetAside} creates. */
+    SET_ASIDE,
     /** One of three voters. */
     VOTER,
     /** The learner of a running voter. */
@@ -19,7 +21,7 @@ enum Setup {
     ClusterPlan plan(String region) {
         ClusterPlan nodes =
                 switch (this) {
-                    case ALONE -> new ClusterPlan(List.of(region), 1, 0, "");
+                    case ALONE, SET_ASIDE -> new ClusterPlan(List.of(region), 1, 0, "");
                     case VOTER -> new ClusterPlan(List.of(region), 3, 0, "");
                     case RETAINING, LEARNER -> new ClusterPlan(List.of(region, region + "far"), 1, 0, "");
                 };

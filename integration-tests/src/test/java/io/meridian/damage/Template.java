@@ -25,6 +25,11 @@ record Template(Setup setup, ClusterPlan plan, Path folder) {
         try (LocalCluster cluster = LocalCluster.start(template.plan, folder)) {
             template.fill(cluster);
         }
+        if (setup == Setup.SET_ASIDE) {
+            String node = setup.damagedNode(template.plan);
+            Path data = folder.resolve(node);
+            new SetAside(data, node).create(data.resolve(template.replicaFolder()), region + "/0");
+        }
         return template;
     }
 
@@ -64,6 +69,7 @@ record Template(Setup setup, ClusterPlan plan, Path folder) {
         contents.write(Part.LOGGED);
         awaitApplied(replicas);
         for (String node : setup.running(plan)) {
+            // On a busy machine, loading Lucene's classes can take longer than a query may wait.
             Await.until(
                     node + " has indexed the keys",
                     () -> new Contents(cluster, node)
@@ -110,8 +116,8 @@ record Template(Setup setup, ClusterPlan plan, Path folder) {
                 .toList();
     }
 
-    /** Copies the directories, and keeps the hard links among their files. */
-    void copyTo(Path target) throws IOException {
+    /** Copies a folder, and keeps the hard links among its files. */
+    static void copy(Path folder, Path target) throws IOException {
         Map<Object, Path> copies = new HashMap<>();
         try (Stream<Path> all = Files.walk(folder)) {
             for (Path file : all.toList()) {

@@ -49,7 +49,7 @@ final class Trial {
     }
 
     void run() throws IOException {
-        template.copyTo(folder);
+        Template.copy(template.folder(), folder);
         List<String> peers = cell.setup().running(template.plan()).stream()
                 .filter(other -> !other.equals(node))
                 .toList();
@@ -120,11 +120,14 @@ final class Trial {
         return hashes;
     }
 
-    private void check(LocalCluster cluster, String value) {
+    private void check(LocalCluster cluster, String value) throws IOException {
         await(() -> firstFault(cluster, Stream.of(Part.values())));
         new Contents(cluster, node).awaitWrite(value);
         if (cell.setup().hasPeers()) {
             await(() -> differenceFromPeers(cluster));
+        }
+        if (cell.setup() == Setup.SET_ASIDE) {
+            new SetAside(data, node).check(cluster, damaged);
         }
     }
 
