@@ -96,7 +96,10 @@ record Contents(LocalCluster cluster, String node) {
             case INDEXED -> {
                 String vector = "e VECTOR HNSW 6 TYPE FLOAT32 DIM " + DIMENSIONS + " DISTANCE_METRIC L2";
                 write(part, 1, _ -> "FT.CREATE i PREFIX 1 INDEXED: SCHEMA n NUMERIC " + vector);
-                write(part, KEYS, i -> "HSET %s n %d v %s e %s".formatted(keyOf(part, i), i, valueOf(part, i), vectorOf(i)));
+                write(
+                        part,
+                        KEYS,
+                        i -> "HSET %s n %d v %s e %s".formatted(keyOf(part, i), i, valueOf(part, i), vectorOf(i)));
             }
             case DERIVED -> {
                 String script = "\"return redis.call('GET', 'COLD:0') and redis.call('SET', KEYS[1], ARGV[1])\"";

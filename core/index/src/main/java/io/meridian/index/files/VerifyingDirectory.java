@@ -52,7 +52,8 @@ final class VerifyingDirectory extends FilterDirectory {
     public IndexInput openInput(String name, IOContext context) throws IOException {
         IndexInput mapped = in.openInput(name, context);
         try {
-            return new VerifyingInput(new OpenFile(folder.resolve(name), mapped, context.hints().contains(ReadOnceHint.INSTANCE)));
+            return new VerifyingInput(
+                    new OpenFile(folder.resolve(name), mapped, context.hints().contains(ReadOnceHint.INSTANCE)));
         } catch (IOException | RuntimeException | InternalError failed) {
             IOUtils.closeWhileHandlingException(mapped);
             throw failed;

@@ -35,8 +35,7 @@ sealed class VerifyingInput extends IndexInput implements RandomAccessInput perm
         this(file.mapped().toString(), file, true, 0, file.mapped().length());
     }
 
-    VerifyingInput(
-            String description, VerifyingDirectory.OpenFile file, boolean ownsFile, long offset, long length) {
+    VerifyingInput(String description, VerifyingDirectory.OpenFile file, boolean ownsFile, long offset, long length) {
         super(description);
         this.file = file;
         this.ownsFile = ownsFile;

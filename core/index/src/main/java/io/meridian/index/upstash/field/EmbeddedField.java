@@ -69,8 +69,8 @@ public record EmbeddedField(IndexedField text, VectorField vector) {
         FloatVectorValues values = hit.leaf().reader().getFloatVectorValues(vector.name());
         KnnVectorValues.DocIndexIterator position = values.iterator();
         var _ = position.advance(hit.doc());
-        return Optional.of(new Embedding(
-                Sortable.fromBytes(hash), new StoredVectors(vector).read(values, position.index())));
+        return Optional.of(
+                new Embedding(Sortable.fromBytes(hash), new StoredVectors(vector).read(values, position.index())));
     }
 
     private String hashColumn() {
