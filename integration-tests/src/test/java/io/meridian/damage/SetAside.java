@@ -10,6 +10,7 @@ import io.meridian.damage.Contents.Part;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
+import io.meridian.store.log.LogRecord;
 import io.meridian.store.log.SegmentLog;
 import io.meridian.store.lost.LostFolder;
 import io.meridian.store.lost.LostWriter;
@@ -38,13 +39,15 @@ record SetAside(Path data, String node) {
         return data.resolve("store/kept").resolve(KEPT);
     }
 
-    /** Makes both from a stopped replica, as if a failover had lost the entries after its snapshot. */
+    /** Makes both from a stopped replica, as if a failover had lost the writes of {@link Part#LOGGED}. */
     void create(Path replica, String group) throws IOException, StoreException {
         ReplicaFolder folder = ReplicaFolder.inspect(replica);
         try (LostWriter writer = new LostWriter(lost(), AllCommands.TABLE, group, folder.epoch());
                 SegmentLog log = SegmentLog.open(folder.log(), _ -> {})) {
             for (long index = log.firstIndex(); index <= log.lastIndex(); index++) {
-                writer.take(log.read(index).orElseThrow(), index > folder.newestSnapshot());
+                LogRecord record = log.read(index).orElseThrow();
+                String content = ISO_8859_1.decode(record.content().duplicate()).toString();
+                writer.take(record, content.contains(Part.LOGGED + ":"));
             }
             assertThat(writer.finish()).isEqualTo(Contents.KEYS);
         }
