@@ -75,6 +75,9 @@ final class OpenIndex {
     private static final Reply.Failure NO_MEMORY =
             FailureKind.TRYAGAIN.failure("the index is waiting for memory to index a large document");
 
+    private static final Reply.Failure UNPUBLISHED = FailureKind.TRYAGAIN.failure(
+            "the index is catching up with the keys: it is opening its files or indexing the last changes");
+
     private static final Reply.Failure NO_SPACE =
             FailureKind.TRYAGAIN.failure("the index cannot be updated, because the node's disk is almost full");
 
@@ -217,6 +220,9 @@ final class OpenIndex {
                 fail(
                         late,
                         FailureKind.TRYAGAIN.failure(late.prerequisite().get().obstacle()));
+            } else if (source.progress() == 1 && source.backlog() == 0) {
+                // The source does not count the slice that it has handed over.
+                fail(late, UNPUBLISHED);
             } else {
                 fail(
                         late,
