@@ -4,7 +4,6 @@ package io.meridian.server.log;
 import ch.qos.logback.classic.encoder.JsonEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
-import ch.qos.logback.core.encoder.JsonEscapeUtil;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -46,6 +45,6 @@ final class NodeJsonEncoder extends JsonEncoder {
 
     private void append(StringBuilder line, String name, @Nullable String value) {
         appendMemberSeparator(line);
-        appenderMember(line, name, JsonEscapeUtil.jsonEscapeString(String.valueOf(value)));
+        appenderMember(line, name, String.valueOf(value));
     }
 }
