@@ -3,6 +3,7 @@ package io.meridian.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.testkit.SourceTree;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -41,7 +42,7 @@ class CaseConversionsTest {
     @Test
     void onlyCasingConvertsTheTextOfClients() throws IOException {
         List<String> converting = new ArrayList<>();
-        Files.walkFileTree(Path.of(System.getProperty("meridian.root")), new SimpleFileVisitor<>() {
+        Files.walkFileTree(SourceTree.ROOT, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
                 return SKIPPED.contains(folder.getFileName().toString())
