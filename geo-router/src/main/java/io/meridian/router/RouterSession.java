@@ -289,6 +289,11 @@ public final class RouterSession implements Session {
         return dispatcher.acceptedWrite();
     }
 
+    /** The page that a sink is receiving at this moment, or null. A frontend that cannot send it must drop it. */
+    public Reads.@Nullable Page deliveredPage() {
+        return reads.deliveredPage();
+    }
+
     /**
      * Prefetches the keys that the next commands are likely to use. This has no visible effect.
      *

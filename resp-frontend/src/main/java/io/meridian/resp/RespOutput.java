@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.resp;
 
+import io.meridian.router.session.Reads;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
@@ -260,7 +261,12 @@ final class RespOutput {
                 }
             }
         }
-        put(slot, reply, bytes);
+        Reads.Page page = reply instanceof Reply.Failure && !(result instanceof Reply.Failure) ? session.deliveredPage() : null;
+        if (page == null) {
+            put(slot, reply, bytes);
+        } else {
+            page.drop(slot);
+        }
     }
 
     private static Loss lossOf(ReplyQueue.Slot slot, Reply reply) {

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.rest;
 
+import java.util.ArrayList;
+import io.meridian.router.common.RouterErrors;
+import io.meridian.router.session.Reads;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Errors;
@@ -73,6 +76,8 @@ final class CommandExchange implements Exchange {
     // Whether the session has accepted a command that may modify data.
     private boolean wrote;
     private @Nullable Reply[] replies = new @Nullable Reply[0];
+    // The cursors' pages among the replies.
+    private final List<Reads.Page> pages = new ArrayList<>(0);
     private int next;
     private int pending;
     private State state = State.WAITING;
@@ -147,7 +152,10 @@ final class CommandExchange implements Exchange {
                 case Translation.Commands translated -> {
                     parsed = ParsedCommands.of(translated, connection.limits());
                     encoder = translated.encoder();
-                    budget.include(encoder);
+                    if (!budget.tryInclude(encoder)) {
+                        undoAndRefuse(encoder);
+                        return;
+                    }
                 }
                 case Translation.Step given -> {
                     parsed = ParsedCommands.of(given);
@@ -183,6 +191,20 @@ final class CommandExchange implements Exchange {
             return;
         }
         resume();
+    }
+
+    /** Refuses a request for whose response there is no room, once it is safe to repeat. */
+    private void undoAndRefuse(ReplyEncoder refused) {
+        if (refused.undo().isEmpty()) {
+            refuse(RestException.of(RestErrors.TOO_MUCH_UNSENT));
+            return;
+        }
+        start(new Translation.Step(refused.undo().get(), Translation.Step.Mode.INTERNAL, undone -> {
+            Reply.Failure failure =
+                    undone instanceof Reply.Failure ? RestErrors.responseDropped(true) : RestErrors.TOO_MUCH_UNSENT;
+            return CompletableFuture.completedFuture(
+                    new Translation.Refused(refusal(RestErrors.statusOf(failure), failure.line())));
+        }));
     }
 
     /** Only such a request records its nonce, so that read-only users cannot fill the table. */
@@ -370,13 +392,22 @@ final class CommandExchange implements Exchange {
 
     private void storeReply(int index, Reply reply) {
         Args command = commands.get(index);
-        replies[index] = RestErrors.toUpstash(
+        Reply bounded =
                 switch (parsed.form()) {
                     case SINGLE, PIPELINE ->
                         budget.bounded(index, reply, () -> connection.server().isWrite(command));
                     // A transaction's replies are just QUEUED. The elements of EXEC's reply are bounded later.
                     case TRANSACTION, EVENTS -> reply;
-                });
+                };
+        Reads.Page page = reply instanceof Reply.Failure ? null : session.deliveredPage();
+        if (page != null && bounded instanceof Reply.Failure) {
+            page.drop(lost -> onReply(index, lost));
+            return;
+        }
+        if (page != null) {
+            pages.add(page);
+        }
+        replies[index] = RestErrors.toUpstash(bounded);
         pending--;
     }
 
@@ -462,7 +493,9 @@ final class CommandExchange implements Exchange {
     private RestResponse buildResponse(HttpResponseStatus status, Supplier<byte[]> body) {
         rememberToken();
         if (!budget.canEncode()) {
-            Reply.Failure failure = wrote ? RestErrors.responseDropped(parsed.isSingle()) : RestErrors.TOO_MUCH_UNSENT;
+            Reply.Failure ofReads = pages.isEmpty() ? RestErrors.TOO_MUCH_UNSENT : RouterErrors.PAGE_LOST;
+            Reply.Failure failure = wrote ? RestErrors.responseDropped(parsed.isSingle()) : ofReads;
+            pages.forEach(page -> page.drop(_ -> {}));
             return refusal(RestErrors.statusOf(failure), failure.line());
         }
         byte[] bytes;

@@ -6,7 +6,6 @@ import io.meridian.engine.ReplySize;
 import io.meridian.engine.entry.RetainedReply;
 import io.meridian.rest.dialect.ReplyEncoder;
 import io.meridian.rest.message.RestErrors;
-import io.meridian.rest.message.RestException;
 import io.meridian.rest.message.RestLimits;
 import io.meridian.rest.transport.ResponseWire;
 import io.meridian.rest.transport.UnsentResponseBudget;
@@ -37,13 +36,14 @@ final class RestReplyBudget {
         this.session = session;
     }
 
-    /** Counts what a dialect's encoder adds to the replies. Refuses the request if the node has no room for that. */
-    void include(ReplyEncoder dialectEncoder) throws RestException {
+    /** Counts what a dialect's encoder adds to the replies. Returns false if the node has no room for that. */
+    boolean tryInclude(ReplyEncoder dialectEncoder) {
         if (!unsent.hasCapacity(session.chargedDatabase(), dialectEncoder.fixedBytes())) {
-            throw RestException.of(RestErrors.TOO_MUCH_UNSENT);
+            return false;
         }
         encoder = dialectEncoder;
         bytes = dialectEncoder.fixedBytes();
+        return true;
     }
 
     /** Whether the replies so far exceed the limit, so that no further command may run. */

@@ -27,6 +27,14 @@ public final class RouterErrors {
     public static final Reply.Failure READ_ABORTED =
             new Reply.Failure("ERR read aborted: the leader changed and pipeline order could not be kept; retry");
 
+    /**
+     * The error for a page of a cursor that cannot be delivered.
+     *
+     * @apiNote The page exceeded a limit on replies, the node was short of memory, or the leader's answer was lost.
+     */
+    public static final Reply.Failure PAGE_LOST = new Reply.Failure(
+            "ERR the page could not be delivered, so its cursor is closed; run the query again, perhaps with a lower COUNT");
+
     /** The error for a login that this node can decide shortly. A frontend holds the login for a while instead. */
     public static final Reply.Failure LOOKUP_PENDING =
             FailureKind.LOADING.failure("this node has not loaded the database yet; try again");

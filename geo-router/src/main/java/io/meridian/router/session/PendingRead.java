@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A read that cannot be answered immediately. It waits until the local replica is fresh enough, or goes to the leader.
  *
- * <p>It is retried until its deadline, which is safe because reads have no effects. Confined to the event loop.
+ * <p>It is retried until its deadline, which is safe because reads have no effects. The exception is a read that advances a cursor, which is sent to a node only once. Confined to the event loop.
  */
 final class PendingRead {
     /** The placeholder answer after {@link #cancel()}, so that late replies are ignored. */
@@ -71,6 +71,8 @@ final class PendingRead {
     // Written on the event loop. A long query's thread reads it to see whether the result is still needed.
     private volatile @Nullable Answer answer;
     private boolean isLong;
+    // The other node that was last asked for a cursor's page.
+    private @Nullable String askedForPage;
     // Without a local replica, the read alternates between the upstream and the leader.
     private boolean isAtUpstream;
     private @Nullable Future<?> deadlineTimer;
@@ -361,6 +363,13 @@ final class PendingRead {
                 localRead(own).newest(loop::run, loop::run, local);
             }
             return;
+        }
+        if (reads.advancesCursor() && !node.isEmpty()) {
+            if (node.equals(askedForPage)) {
+                expire();
+                return;
+            }
+            askedForPage = node;
         }
         RemoteCallback callback = new RemoteCallback(node);
         if (leader.start(callback)) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.session;
 
+import io.meridian.router.common.RouterErrors;
+import io.meridian.engine.FailureKind;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
@@ -69,6 +71,9 @@ public final class Reads {
     // Whether any pending read is expensive. Stays set until all are answered.
     private boolean isAnyLong;
     private boolean isDelivering;
+    // Set while a read of a cursor's page is pending or being delivered. No other read is pending then.
+    private @Nullable Args closingCursor;
+    private @Nullable Page deliveredPage;
     // The loop iteration and the group of the last local read.
     private long readIteration = -1;
     private int readGroup;
@@ -100,6 +105,7 @@ public final class Reads {
             releaseBudget(read.request());
         }
         pending.clear();
+        closingCursor = null;
         isAnyLong = false;
         watchEnded();
     }
@@ -114,9 +120,51 @@ public final class Reads {
      * is.
      */
     public boolean accept(Command.Read read, Args args, GroupRoute route, ReplySink sink) {
-        boolean needsLeader =
-                read.spec().has(Flag.USES_INDEX) && read.parser().parse(args) instanceof IndexRequest.OnLeader;
+        Query query = read.spec().has(Flag.USES_INDEX) ? read.parser().parse(args) : null;
+        if (query instanceof IndexRequest.NextPage page) {
+            // It runs alone, because a read that another overtakes is repeated.
+            if (!pending.isEmpty() || !hasCapacity(route)) {
+                return false;
+            }
+            startAlone(read, args.retained(), route, page.closing(), sink);
+            return true;
+        }
+        boolean needsLeader = query instanceof IndexRequest.OnLeader;
         return accept(read, args, route, needsLeader ? Consistency.LINEARIZABLE : consistency.level(), sink);
+    }
+
+    private void startAlone(Command.Read read, Args line, GroupRoute route, @Nullable Args closing, ReplySink sink) {
+        PendingRead.Request request = requestOf(read, line, route, Consistency.LINEARIZABLE, sink);
+        closingCursor = closing;
+        isAnyLong = true;
+        start(request);
+    }
+
+    /** Whether the pending read advances a cursor, and so must not reach one node twice. */
+    boolean advancesCursor() {
+        return closingCursor != null;
+    }
+
+    /** A reply whose cursor has moved past it. A client that lost it and asked again would skip its rows. */
+    public final class Page {
+        private final GroupRoute route;
+        private final Args closing;
+
+        private Page(GroupRoute route, Args closing) {
+            this.route = route;
+            this.closing = closing;
+        }
+
+        /** Closes the cursor, and then gives the sink the error that takes the page's place. */
+        public void drop(ReplySink sink) {
+            Command.Read close = (Command.Read) context.commands().require(closing);
+            startAlone(close, closing, route, null, _ -> sink.reply(RouterErrors.PAGE_LOST));
+        }
+    }
+
+    /** The page that a sink is receiving at this moment; null for any other reply. */
+    public @Nullable Page deliveredPage() {
+        return deliveredPage;
     }
 
     /** Accepts a read at a level other than the session's. */
@@ -146,9 +194,14 @@ public final class Reads {
         if (pending.size() >= pendingMax || !hasCapacity(route)) {
             return false;
         }
-        Args kept = args.retained();
+        start(requestOf(read, args.retained(), route, level, sink));
+        return true;
+    }
+
+    private PendingRead.Request requestOf(
+            Command.Read read, Args kept, GroupRoute route, Consistency level, ReplySink sink) {
         Query query = parse(read, kept, route);
-        start(new PendingRead.Request(
+        return new PendingRead.Request(
                 route,
                 level,
                 login.databaseId(),
@@ -158,8 +211,7 @@ public final class Reads {
                 kept,
                 kept.heapBytes(),
                 sink,
-                () -> kept));
-        return true;
+                () -> kept);
     }
 
     private static Query parse(Command.Read read, Args line, GroupRoute route) {
@@ -297,13 +349,33 @@ public final class Reads {
             if (answer == null) {
                 return;
             }
-            if (answer.equals(PendingRead.TOO_EARLY) || isOvertaken(first.request(), answer)) {
+            if (closingCursor != null) {
+                pending.remove();
+                releaseBudget(first.request());
+                deliverPage(first.request(), answer, new Page(first.request().route(), closingCursor));
+            } else if (answer.equals(PendingRead.TOO_EARLY) || isOvertaken(first.request(), answer)) {
                 first.start();
             } else {
                 pending.remove();
                 releaseBudget(first.request());
                 deliver(first.request(), answer);
             }
+        }
+    }
+
+    private void deliverPage(PendingRead.Request request, PendingRead.Answer answer, Page page) {
+        closingCursor = null;
+        Reply.Failure failure = answer.reply() instanceof Reply.Failure given ? given : null;
+        if (answer.shown() == null || (failure != null && failure.kind() == FailureKind.REPLY_TOO_LARGE)) {
+            recorder.answered(request.command(), RouterErrors.PAGE_LOST, request.sink());
+            page.drop(request.sink());
+            return;
+        }
+        deliveredPage = failure == null ? page : null;
+        try {
+            deliver(request, answer);
+        } finally {
+            deliveredPage = null;
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.rest.dialect;
 
+import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,11 @@ public interface ReplyEncoder {
 
     /** The error with which the request fails as a whole, instead of having its replies encoded. */
     default Optional<Reply.Failure> failureIn(List<Reply> replies) {
+        return Optional.empty();
+    }
+
+    /** The internal command that takes back what earlier steps did, if the node has no room for the response. */
+    default Optional<Args> undo() {
         return Optional.empty();
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.rest.vector;
 
+import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.ReplySize;
 import io.meridian.rest.dialect.ReplyEncoder;
@@ -17,18 +18,23 @@ import java.util.function.Consumer;
  * @param writer writes the result for the replies
  * @param ifNoIndex the result if the index does not exist; empty if that is an error
  */
-record Result(long fixedBytes, BiConsumer<ResultWriter, List<Reply>> writer, String ifNoIndex) implements ReplyEncoder {
+record Result(long fixedBytes, BiConsumer<ResultWriter, List<Reply>> writer, String ifNoIndex, Optional<Args> undo) implements ReplyEncoder {
     /** The 4 bytes of a float grow by up to 12 as text. */
     private static final int GROWTH = 3;
 
     Result(BiConsumer<ResultWriter, List<Reply>> writer, String ifNoIndex) {
-        this(0, writer, ifNoIndex);
+        this(0, writer, ifNoIndex, Optional.empty());
     }
 
     /** For a reply that an earlier step has received. */
     static Translation of(Reply earlier, Consumer<ResultWriter> writer) {
+        return of(earlier, writer, Optional.empty());
+    }
+
+    /** The same, with the command for {@link #undo}. */
+    static Translation of(Reply earlier, Consumer<ResultWriter> writer, Optional<Args> undo) {
         long bytes = ReplySize.onWire(earlier, Long.MAX_VALUE) + GROWTH * vectorBytes(earlier);
-        return new Translation.Commands(List.of(), false, new Result(bytes, (out, _) -> writer.accept(out), ""));
+        return new Translation.Commands(List.of(), false, new Result(bytes, (out, _) -> writer.accept(out), "", undo));
     }
 
     @Override

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.rest.vector;
 
+import java.util.Optional;
+import io.meridian.engine.Args;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
@@ -98,7 +100,9 @@ record ResumableQuery(Bytes id, long idleMillis, Bytes namespace, List<Bytes> op
         return call.step(line.args(), Mode.ORDINARY, hits -> {
             List<Reply> page = ReplyMap.itemsOf(hits);
             Bytes next = page.isEmpty() ? position : positionOf(ReplyMap.of(page.getLast()));
-            return cursor(call, step, next, _ -> Result.of(hits, out -> writer.accept(out, hits)));
+            QueryCursors.Step back = step == QueryCursors.Step.OPEN ? QueryCursors.Step.CLOSE : step;
+            Optional<Args> undo = Optional.of(QueryCursors.line(back, call.key(), id, idleMillis, position));
+            return cursor(call, step, next, _ -> Result.of(hits, out -> writer.accept(out, hits), undo));
         });
     }
 

@@ -41,6 +41,18 @@ public record IndexRequest(
     /** A query that finds node-local state again, as a cursor does, and so always runs on the leader. */
     public interface OnLeader extends Query {}
 
+    /**
+     * A query that advances a cursor, so that repeating it would skip a page.
+     *
+     * @param closing the read that deletes the cursor
+     */
+    public record NextPage(Query query, Args closing) implements OnLeader {
+        @Override
+        public Reply on(KeyspaceView keys) {
+            return query.on(keys);
+        }
+    }
+
     /** Defers a query, and returns its placeholder. The line must be {@linkplain Args#retained retained}. */
     public static Reply defer(KeyspaceView keys, IndexDefinition definition, Args line, Object context, Wait patience) {
         IndexCatalog.requireOneHome(keys, definition);

@@ -73,7 +73,7 @@ public final class FtCommands {
                         write("FT.CREATE", -5, "1.0.0", ft::create, Replay.REPLAYED, DENYOOM),
                         SEARCH.container("FT.CURSOR", "1.1.0"),
                         read("FT.CURSOR|DEL", 4, "1.1.0", args -> ft.cursor(args, Kind.CURSOR_DEL), NO_MULTI),
-                        read("FT.CURSOR|READ", -4, "1.1.0", args -> ft.cursor(args, Kind.CURSOR_READ), NO_MULTI),
+                        read("FT.CURSOR|READ", -4, "1.1.0", ft::nextPage, NO_MULTI),
                         write("FT.DROPINDEX", -2, "2.0.0", ft::drop, Replay.MANUAL, REMOVES, STEPPED)
                                 .withEvent(KeyEvent.DEL),
                         ft.query("FT.HYBRID", -7, "8.4.0", Kind.HYBRID),
@@ -112,6 +112,11 @@ public final class FtCommands {
                 QueryContext.of(kind, keys),
                 kind == Kind.INFO ? Wait.BRIEFLY : Wait.UNTIL_TIMEOUT);
         return kind == Kind.AGGREGATE && line.hasWord(3, "WITHCURSOR") ? (IndexRequest.OnLeader) query::on : query;
+    }
+
+    private Query nextPage(Args args) {
+        Args closing = Args.of(List.of(Bytes.of("FT.CURSOR"), Bytes.of("DEL"), args.bytesAt(2), args.bytesAt(3)));
+        return new IndexRequest.NextPage(cursor(args, Kind.CURSOR_READ), closing.retained());
     }
 
     private IndexRequest.OnLeader cursor(Args args, Kind kind) {
