@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.local;
 
+import io.meridian.engine.budget.Use;
+import io.meridian.engine.budget.Reservation;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command.Query;
@@ -257,7 +259,8 @@ public record LocalRead(LongReads longReads, Replica replica, int database, int 
     private Reply runLong(KeyspaceView keys) {
         keys.scriptWork().limit(database, longReads.budgets().scriptSteps(database));
         long startNanos = longReads.environment().stopwatchNanos();
-        try {
+        try (Reservation memory = longReads.memory().reserve(Use.SCRIPTS, database)) {
+            keys.scriptWork().drawMemoryFrom(memory);
             return query.on(keys);
         } catch (Error broken) {
             return Reply.Failure.internalError(broken);

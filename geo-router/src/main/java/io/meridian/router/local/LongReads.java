@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.local;
 
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.entry.Replica;
@@ -71,6 +72,7 @@ public final class LongReads {
     private final Environment environment;
     private final TimeBudgets budgets;
     private final IndexHost indexes;
+    private final NodeBudget memory;
     // The non-empty queues, in round-robin order. Guarded by the monitor, as are the counts.
     private final SequencedMap<Account, Queue<Queued>> queues = new LinkedHashMap<>();
     private int workers;
@@ -83,10 +85,11 @@ public final class LongReads {
 
     /** For a node without indexes. */
     public LongReads(Environment environment) {
-        this(environment, IndexHost.NONE);
+        this(environment, IndexHost.NONE, NodeBudget.ofHeap(Runtime.getRuntime().maxMemory()));
     }
 
-    public LongReads(Environment environment, IndexHost indexes) {
+    public LongReads(Environment environment, IndexHost indexes, NodeBudget memory) {
+        this.memory = memory;
         this.indexes = indexes;
         this.environment = environment;
         this.budgets = new TimeBudgets(environment.clock()::nanos);
@@ -95,6 +98,10 @@ public final class LongReads {
 
     Environment environment() {
         return environment;
+    }
+
+    NodeBudget memory() {
+        return memory;
     }
 
     public IndexHost indexes() {

@@ -87,6 +87,12 @@ public final class WalkBudget {
         }
     }
 
+    /** The heap that neither keys, requests nor old values hold, up to {@link #HELD_PERCENT_MAX}; may be negative. */
+    public long spareBytes() {
+        long kept = walks.isEmpty() ? 0 : keptBytes();
+        return heapBytes / 100 * HELD_PERCENT_MAX - used.getAsLong() - requestBytes.getAsLong() - kept;
+    }
+
     private long budgetBytes() {
         long held = used.getAsLong() + requestBytes.getAsLong();
         return Math.max(heapBytes / 100 * KEPT_PERCENT, heapBytes / 100 * HELD_PERCENT_MAX - held);

@@ -56,6 +56,15 @@ import org.jspecify.annotations.Nullable;
  * the lock.
  */
 public final class AppliedState implements LockedState {
+    /**
+     * Limit (entries): Large replies that a leader holds until their entry is applied | 1/{REPLY_SPARE_DIVISOR} of the
+     * spare heap, at least 1/{REPLY_HEAP_DIVISOR} of the heap, and what the entry frees; plus one reply for each
+     * database | A write gets {@code UNKNOWN applied, but …}, and a read {@code BUSY}
+     */
+    private static final int REPLY_SPARE_DIVISOR = 3;
+
+    private static final int REPLY_HEAP_DIVISOR = 32;
+
     private static final String INSTALLING_SNAPSHOT = "the node's replica is installing a snapshot";
 
     private final String group;
@@ -64,6 +73,7 @@ public final class AppliedState implements LockedState {
     private final GroupClock clock;
     private final GroupLock lock = new GroupLock();
     private final RecentWriters writers = new RecentWriters();
+    private final WalkBudget heap;
     private final GroupWalks walks;
     private final EntryLock entryLock;
     private final ReadBatches reads;
@@ -99,6 +109,7 @@ public final class AppliedState implements LockedState {
             WalkBudget walkMemory,
             NodeClock nodeClock,
             RandomGenerator random) {
+        this.heap = walkMemory;
         this.walks = new GroupWalks(lock, walkMemory, nodeClock::nanos);
         this.nanoTime = nodeClock::nanos;
         this.entryLock = new EntryLock(lock, walks, writers, nanoTime, this::beforeYield);
@@ -422,11 +433,13 @@ public final class AppliedState implements LockedState {
         visibleIndex = index;
         boolean isComplete = false;
         walks.awaitBudget();
+        long replyBytesMax = batches.isEmpty() ? 0 : replyBytesMax();
         entryLock.lock();
         try {
             walks.beginEntry(entry.length());
             state.readers(entryLock);
             EntryCursor sections = state.open(index, entry);
+            sections.holdRepliesUpTo(replyBytesMax);
             clock.advanceTo(sections.epochMillis());
             while (sections.hasNext()) {
                 entryLock.beforeSection(sections.peek());
@@ -463,6 +476,10 @@ public final class AppliedState implements LockedState {
             isPartlyApplied = !isComplete;
             entryLock.unlock();
         }
+    }
+
+    private long replyBytesMax() {
+        return Math.max(heap.heapBytes() / REPLY_HEAP_DIVISOR, heap.spareBytes() / REPLY_SPARE_DIVISOR);
     }
 
     /** Names the disk in the OOM errors of databases whose values would otherwise go cold. Needs the lock. */

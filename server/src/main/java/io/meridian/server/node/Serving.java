@@ -140,7 +140,7 @@ public final class Serving implements AutoCloseable {
                     bytes -> store.hasDiskSpaceFor(bytes + IndexParts.SPARE_DISK_BYTES),
                     otherNodes::join,
                     components);
-            LongReads longReads = new LongReads(environment, indexes.indexes());
+            LongReads longReads = new LongReads(environment, indexes.indexes(), budget);
             AtomicReference<FeedSender> feedSender = new AtomicReference<>();
             Components.every(timer, WAKE_UP_MILLIS, "passing on wake-ups of blocked clients", blockedClients::tick);
             ForwardService forwarded = new ForwardService(

@@ -39,6 +39,7 @@ public final class EntryCursor {
     private final ReplyBudget written = ReplyBudget.ofEntry();
     // The script budget of piggybacked reads. They run only on this replica, so they must not use the entry's budget.
     private final ScriptBudget piggybackedScripts = new ScriptBudget();
+    private @Nullable HeldReplies held;
     private int next;
     private long items;
     private long reads;
@@ -76,6 +77,14 @@ public final class EntryCursor {
     /** The script budget shared by all reads that are piggybacked on this entry. */
     public ScriptBudget piggybackedScripts() {
         return piggybackedScripts;
+    }
+
+    /**
+     * Has {@link #applyNext} return errors in place of large replies, once those of the entry take this much of the
+     * heap. It changes no replicated state. Call it before the first section.
+     */
+    public void holdRepliesUpTo(long bytes) {
+        held = new HeldReplies(state, bytes);
     }
 
     public boolean hasNext() {
@@ -292,7 +301,7 @@ public final class EntryCursor {
                 state.residency().enter(item.database(), true);
                 NumberedView view = state.view(item.database(), item.number(), epochMillis, readSeed())
                         .countedWith(piggybackedScripts);
-                replies[i] = read(i, query, view, budget, timer);
+                replies[i] = hold(item.database(), read(i, query, view, budget, timer), false);
                 state.residency().leave();
             } else if (known == null) {
                 if (writes > 0
@@ -313,6 +322,8 @@ public final class EntryCursor {
                 state.keys().recordAppends(index);
                 if (retained != null) {
                     retained.add(state.items().database(), replies[i]);
+                    // Only after the reply is stored for retries. The lower levels store this array after the loop.
+                    replies[i] = hold(state.items().database(), replies[i], true);
                 }
             } else {
                 replies[i] = known.length == 0 ? Errors.REPLY_NOT_KEPT : ReplyCodec.read(in);
@@ -327,6 +338,10 @@ public final class EntryCursor {
             dedup.store(section.origin(), section.sequence(), encoded);
         }
         return replies;
+    }
+
+    private Reply hold(int database, Reply reply, boolean isWrite) {
+        return held == null ? reply : held.hold(database, reply, isWrite);
     }
 
     private Reply read(int position, Query query, NumberedView view, ReplyBudget budget, @Nullable ItemTimer timer) {

@@ -21,6 +21,8 @@ public enum Use {
     COMPACTION(Holding.BRIEF),
     /** What a query allocates while it runs: its parsed form, hits, rows and groups. */
     QUERIES(Holding.BRIEF),
+    /** The Lua memory of read-only scripts. */
+    SCRIPTS(Holding.BRIEF),
     /** Values and buffers of backups, restores, imports, exports and moves. */
     TRANSFERS(Holding.BRIEF),
     /** Documents that wait for an index, and the index's write buffer. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.script;
 
+import io.meridian.engine.budget.Reservation;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.DatabaseIds;
@@ -98,6 +99,7 @@ public final class ScriptBudget {
     private long itemSteps;
     private long itemUnits;
     private Reply.@Nullable Failure limitReached;
+    private @Nullable Reservation memory;
 
     /** What one database has used. */
     private static final class Account {
@@ -171,6 +173,16 @@ public final class ScriptBudget {
         if (scriptSteps != 0) {
             accountOf(database).limit = Math.clamp(scriptSteps, SCRIPT_STEPS_MIN, SCRIPT_STEPS_MAX);
         }
+    }
+
+    /** Has scripts charge their memory to a node's budget. Only for a read, because replicas would differ. */
+    public void drawMemoryFrom(Reservation reservation) {
+        memory = reservation;
+    }
+
+    /** Where scripts charge their memory; null if only their fixed limit applies. */
+    public @Nullable Reservation memory() {
+        return memory;
     }
 
     /** Makes a database's budget {@linkplain #isExhausted exhausted} from the start. */

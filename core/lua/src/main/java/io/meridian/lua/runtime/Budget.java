@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.lua.runtime;
 
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * or the JVM heap, so a run hits a limit at the same instruction on every replica.
  *
  * <p>Every allocation is subtracted. When the memory runs out, a run with a collector measures its live memory and is
- * refunded the garbage.
+ * refunded the garbage. A run that is not replicated may {@linkplain #drawFrom draw} its memory from its host.
  */
 public final class Budget {
     /** The number of bytes that can be scanned or copied in about the time of one step. */
@@ -20,9 +21,15 @@ public final class Budget {
     /** The number of digits that can affect the parsed double; Java's parser ignores the rest. */
     private static final int DIGITS_MAX = 1100;
 
+    /** The memory that a run has before it draws from its host. */
+    private static final long UNDRAWN_BYTES = 2 << 20;
+
     private long steps;
     private long memory;
     private long memoryMax;
+    // What the run may still draw from the source, which adds to memoryMax.
+    private long drawable;
+    private @Nullable LongPredicate source;
     private @Nullable Lua collector;
     // Bytes of objects that the collector cannot see and that live until the run ends.
     private long permanent;
@@ -49,9 +56,23 @@ public final class Budget {
         this.memory = memory;
         this.memoryMax = memory;
         this.collector = collector;
+        drawable = 0;
+        source = null;
         permanent = 0;
         pinned = 0;
         isInHost = true;
+    }
+
+    /**
+     * Makes a run that has just begun ask for its memory as it needs it. Its outcome then depends on the host.
+     *
+     * @param host grants this many more bytes until the run ends, or returns false
+     */
+    public void drawFrom(LongPredicate host) {
+        source = host;
+        drawable = Math.max(0, memoryMax - UNDRAWN_BYTES);
+        memoryMax -= drawable;
+        memory -= drawable;
     }
 
     public long stepsLeft() {
@@ -59,7 +80,7 @@ public final class Budget {
     }
 
     public long memoryLeft() {
-        return memory;
+        return memory + drawable;
     }
 
     /** Charges for steps of work before they are done. */
@@ -120,6 +141,9 @@ public final class Budget {
     }
 
     private void collect(long requested, @Nullable Object inTransit) {
+        if (source != null && drawable > 0 && draw(source, requested, inTransit)) {
+            return;
+        }
         long available = memoryMax - permanent - pinned - requested;
         if (collector != null && available >= 0) {
             memory = available - collector.liveBytes(inTransit);
@@ -127,5 +151,35 @@ public final class Budget {
         if (memory < 0) {
             throw new LimitException("script used too much memory");
         }
+    }
+
+    /**
+     * Discounts the garbage, and then draws up to twice the live memory, so that collections stay rare.
+     *
+     * @return false if even the run's limit is too little
+     */
+    private boolean draw(LongPredicate host, long requested, @Nullable Object inTransit) {
+        long stepsBefore = steps;
+        long needed = collector == null
+                ? memoryMax - memory
+                : permanent + pinned + requested + collector.liveBytes(inTransit);
+        if (needed > memoryMax + drawable) {
+            memory = -1;
+            return false;
+        }
+        long more = Math.clamp(2 * needed - memoryMax, 0, drawable);
+        if (more == 0 || host.test(more)) {
+            // A run that has all its memory from the start would not have paid for this collection.
+            steps = stepsBefore;
+        } else {
+            more = Math.clamp(needed + needed / 8 - memoryMax, 0, drawable);
+            if (more > 0 && !host.test(more)) {
+                throw LimitException.ofHost();
+            }
+        }
+        drawable -= more;
+        memoryMax += more;
+        memory = memoryMax - needed;
+        return true;
     }
 }

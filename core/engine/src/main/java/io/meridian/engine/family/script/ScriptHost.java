@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.family.script;
 
+import io.meridian.engine.budget.Reservation;
+import io.meridian.engine.FailureKind;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
@@ -39,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ScriptHost {
     /**
-     * Limit (transactions): Script: live Lua memory | {MEMORY_MAX:bytes} | The script fails, and is rolled back
+     * Limit (transactions): Script: live Lua memory | {MEMORY_MAX:bytes}; a read-only script draws it from the node's
+     * memory budget | The script fails, and is rolled back; {@code BUSY} if the node has no room
      *
      * <p>At feature level 1 its garbage counts too. Changing it needs a new feature level.
      */
@@ -63,6 +66,9 @@ final class ScriptHost {
             new Reply.Failure("ERR Please specify at least one argument for this redis lib call");
     private static final Reply.Failure NO_STRING =
             new Reply.Failure("ERR Lua redis lib command arguments must be strings or integers");
+
+    private static final Reply.Failure NO_MEMORY =
+            FailureKind.BUSY.failure("this node has no memory for the script at the moment; try again");
 
     private final Lua lua = new Lua();
     private final Libraries libraries;
@@ -186,6 +192,12 @@ final class ScriptHost {
         } else {
             lua.begin(stepsMax, MEMORY_MAX);
         }
+        Reservation memory = in.keys().scriptWork().memory();
+        if (memory != null) {
+            // A transaction's scripts share it, and the earlier ones have ended.
+            memory.close();
+            lua.budget().drawFrom(memory::tryCharge);
+        }
         libraries.reset(in.keys().draw(0));
         try {
             @Nullable Object[] results = body.run();
@@ -195,7 +207,7 @@ final class ScriptHost {
         } catch (LimitException limit) {
             return in.keys()
                     .scriptWork()
-                    .reachLimit(new Reply.Failure("ERR " + limit.getMessage() + " script: " + name));
+                    .reachLimit(limit.isOfHost() ? NO_MEMORY : new Reply.Failure("ERR " + limit.getMessage() + " script: " + name));
         } catch (RuntimeException fault) {
             if (hasCommandFailed) {
                 // The command may have left partial changes that nobody must see, so propagate the failure.

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.apply;
+
+import io.meridian.engine.FailureKind;
+import io.meridian.engine.Reply;
+import io.meridian.engine.ReplySize;
+import io.meridian.engine.value.HeapBytes;
+import java.util.TreeMap;
+
+/**
+ * Bounds the replies that one replica holds for its clients until an entry is applied.
+ *
+ * <p>Unlike {@link ReplyBudget}, this follows the node's heap. It decides only what the caller of {@link EntryCursor}
+ * gets: the replicated state, including the replies that are kept for retries, must never depend on it.
+ */
+final class HeldReplies {
+    /** Replies up to this size are always held. */
+    private static final int SMALL_BYTES = 8 << 10;
+
+    /** A database that holds less gets one more reply, so that it loses none to another's large ones. */
+    private static final long MODEST_BYTES = 1 << 20;
+
+    private static final int ITEM_BYTES = 64;
+    private static final String NO_MEMORY = "this node has no memory for the replies of so many commands at once";
+    private static final Reply.Failure APPLIED = FailureKind.APPLIED.failure(NO_MEMORY);
+    private static final Reply.Failure BUSY = FailureKind.BUSY.failure(NO_MEMORY);
+
+    private final GroupState state;
+    private final long bytesMax;
+    private final long stateBytesBefore;
+    private final TreeMap<Integer, Long> byDatabase = new TreeMap<>();
+    private long bytes;
+
+    /** @param bytesMax may be exceeded by one reply */
+    HeldReplies(GroupState state, long bytesMax) {
+        this.state = state;
+        this.bytesMax = bytesMax;
+        this.stateBytesBefore = state.memoryBytes();
+    }
+
+    /** Returns the reply, or the error that takes its place. */
+    Reply hold(int database, Reply reply, boolean isWrite) {
+        long size = ReplySize.of(reply, ITEM_BYTES, Integer.MAX_VALUE);
+        if (size <= SMALL_BYTES) {
+            return reply;
+        }
+        // A popped value has only moved from its key into the reply.
+        long freed = Math.max(0, stateBytesBefore - state.memoryBytes());
+        if (bytes - freed >= bytesMax && byDatabase.getOrDefault(database, 0L) >= MODEST_BYTES) {
+            return isWrite ? APPLIED : BUSY;
+        }
+        long heapBytes = HeapBytes.array(size);
+        bytes += heapBytes;
+        byDatabase.merge(database, heapBytes, Long::sum);
+        return reply;
+    }
+}

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.engine.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.FailureKind;
+import io.meridian.engine.FeatureLevels;
+import io.meridian.engine.Reply;
+import io.meridian.engine.family.AllCommands;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** A replica with little heap holds fewer replies, and has the same state as the others. */
+class HeldRepliesTest {
+    private static final long BYTES_MAX = 1 << 20;
+
+    private final Entries entries = new Entries();
+    private final GroupState small = GroupState.initialized(AllCommands.TABLE, 1, 2, FeatureLevels.LEVEL_5);
+    private final GroupState large = GroupState.initialized(AllCommands.TABLE, 1, 2, FeatureLevels.LEVEL_5);
+
+    private List<Reply> apply(Stream<String> lines) {
+        Bytes entry = entries.entry(10, entries.batch(lines.toArray(String[]::new)));
+        assertThat(Entries.apply(large, entry)).noneMatch(Reply.Failure.class::isInstance);
+        EntryCursor cursor = small.open(small.appliedIndex() + 1, entry);
+        cursor.holdRepliesUpTo(BYTES_MAX);
+        List<Reply> replies = List.of(cursor.applyNext(null));
+        assertThat(small.digest()).isEqualTo(large.digest());
+        return replies;
+    }
+
+    @Test
+    void repliesThatKeepOldValuesAreDroppedAndTheirWritesApplied() {
+        apply(Stream.of("SETRANGE a 399999 x"));
+
+        List<Reply> replies = apply(IntStream.range(0, 10).boxed().flatMap(i -> Stream.of("GETEX a", "SETRANGE a 0 " + i)));
+
+        assertThat(replies).filteredOn(Reply.Bulk.class::isInstance).hasSize(3);
+        assertThat(((Reply.Failure) replies.get(6)).kind()).isEqualTo(FailureKind.APPLIED);
+        assertThat(replies.getLast()).isEqualTo(Reply.Int.of(400_000));
+    }
+
+    @Test
+    void valuesThatLeaveTheKeyspaceAreAllReturned() {
+        apply(IntStream.range(0, 10).mapToObj(i -> "SETRANGE k" + i + " 399999 x"));
+
+        assertThat(apply(IntStream.range(0, 10).mapToObj(i -> "GETDEL k" + i))).hasOnlyElementsOfType(Reply.Bulk.class);
+    }
+}
