@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meridian.cluster.Client;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.SupportedHeaps;
+import io.meridian.engine.value.HeapBytes;
 import io.meridian.testkit.Await;
 import io.meridian.testkit.Configs;
+import io.meridian.testkit.Ports;
 import io.meridian.testkit.ServerProcess;
 import io.meridian.testkit.SourceTree;
 import java.io.BufferedOutputStream;
@@ -36,12 +39,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Several databases send the largest requests at once to a node with the smallest supported heap. */
+/** The largest requests meet a node with the smallest supported heap, whose keys are near their supported limit. */
 @Tag("long")
 @Timeout(600)
 final class MemoryBudgetIT {
@@ -55,6 +61,18 @@ final class MemoryBudgetIT {
 
     /** Per database. Their replies alone are more than the heap, and so are their messages. */
     private static final int IDLE_READERS = 14;
+
+    /** Just above half a region of G1, so that a string takes twice its length. */
+    private static final int WASTEFUL_BYTES = HeapBytes.REGION / 2 + 20_000;
+
+    /** Holds nearly all the memory that a script may have. */
+    private static final String HOLD = "local t = {} for i = 1, 29 do t[i] = string.rep('x', " + WASTEFUL_BYTES
+            + ") end for i = 1, 3e6 do t.n = i end ";
+
+    private static final String FILL =
+            "for i = 1, 10 do redis.call('SETRANGE', ARGV[1] .. ':' .. i, 100000, 'x') end return 1";
+
+    private static final Pattern STARTED = Pattern.compile(" has started: .*");
 
     @TempDir
     private Path folder;
@@ -70,14 +88,20 @@ final class MemoryBudgetIT {
             for (String database : NOISY) {
                 try (Client client = client(node, database)) {
                     assertThat(set(client, "read")).isEqualTo("OK");
+                    assertThat(set(client, "written")).isEqualTo("OK");
+                    createIndex(client);
                 }
             }
+            fill(node, "quiet");
             for (String database : NOISY) {
                 load.add(threads.submit(() -> write(node, database)));
                 load.add(threads.submit(() -> transact(node, database)));
                 load.add(threads.submit(() -> post(node, database)));
                 load.add(threads.submit(() -> leaveRepliesUnread(node, database)));
                 load.add(threads.submit(() -> leaveMessagesUnread(node, database)));
+                load.add(threads.submit(() -> runScripts(node, database, "EVAL_RO", "return 1")));
+                load.add(threads.submit(() -> runScripts(node, database, "EVAL", "return redis.call('DEL', 'none')")));
+                load.add(threads.submit(() -> search(node, database)));
             }
 
             try {
@@ -106,6 +130,89 @@ final class MemoryBudgetIT {
             }
         } finally {
             closeIdle();
+        }
+    }
+
+    @Test
+    void oneDatabaseCannotExhaustTheHeapWithScriptsAndTheRepliesOfAnEntry() throws Exception {
+        try (ServerProcess node = start();
+                ExecutorService threads = Executors.newCachedThreadPool();
+                Client client = client(node, "a")) {
+            assertDoneOrBusy(client.run("SETRANGE changed " + WASTEFUL_BYTES + " x"));
+            fill(node, "a");
+            List<Future<?>> load = List.of(
+                    threads.submit(() -> runScripts(node, "a", "EVAL_RO", "return 1")),
+                    threads.submit(() -> runScripts(node, "a", "EVAL_RO", "return 1")),
+                    threads.submit(() -> runScripts(node, "a", "EVAL", "return redis.call('DEL', 'none')")));
+
+            // Each reply keeps a version of the value alive.
+            List<String> lines = IntStream.range(0, 130)
+                    .boxed()
+                    .flatMap(i -> Stream.of("GETEX changed PERSIST", "SETRANGE changed 0 " + i))
+                    .toList();
+            for (int i = 0; i < ROUNDS; i++) {
+                assertThat(client.pipeline(lines).size()).isEqualTo(lines.size());
+            }
+            for (Future<?> each : load) {
+                var _ = each.get();
+            }
+
+            node.requireAlive();
+            assertThat(node.log()).doesNotContain("OutOfMemoryError", "heap is too small");
+        }
+    }
+
+    @Test
+    void aNodeWarnsIfItsHeapIsTooSmallForTheDefaultLimit() throws Exception {
+        try (ServerProcess node = start("")) {
+            assertThat(node.log()).containsPattern("WARN .*heap is too small.*Set limits.maxmemory to 30% or less");
+        }
+    }
+
+    /** Adds keys until one large write is all that the node has room for. */
+    private static void fill(ServerProcess node, String database) {
+        try (Client client = client(node, database)) {
+            long bytesMax = NodeBudget.HEAP_BYTES_MIN
+                    / 100
+                    * SupportedHeaps.ROWS.getFirst().keyPercentMax();
+            for (int i = 0; metric(node, "meridian_memory_used_bytes") < bytesMax - 3L * LARGE.length(); i++) {
+                assertThat(Client.text(client.send(Bytes.of("EVAL"), Bytes.of(FILL), Bytes.of("0"), Bytes.of("f" + i))))
+                        .isEqualTo("1");
+            }
+        }
+    }
+
+    private static void createIndex(Client client) {
+        Await.until(
+                "the index is created",
+                () -> client.run("FT.CREATE i PREFIX 1 d: SCHEMA t TAG").equals("OK"));
+        String text = "t".repeat(5_000);
+        assertThat(client.pipeline(IntStream.range(0, 200)
+                        .mapToObj(i -> "HSET d:" + i + " t a text " + text)
+                        .toList()))
+                .containsOnly("2");
+    }
+
+    /** Each cursor would hold 30 copies of all documents. */
+    private static void search(ServerProcess node, String database) {
+        String copies = IntStream.range(0, 30)
+                .mapToObj(i -> " APPLY upper(@text) AS c" + i)
+                .collect(Collectors.joining());
+        try (Client client = client(node, database)) {
+            for (int i = 0; i < ROUNDS; i++) {
+                assertThat(client.run("FT.SEARCH i * LIMIT 0 200")).containsPattern("^\\[|^-BUSY|^-OOM");
+                assertThat(client.run(
+                                "FT.AGGREGATE i * LOAD 1 text" + copies + " WITHCURSOR COUNT 1 MAXIDLE " + (2_000 + i)))
+                        .containsPattern("^\\[|^-BUSY|^-OOM|too many cursors");
+            }
+        }
+    }
+
+    private static void runScripts(ServerProcess node, String database, String command, String end) {
+        try (Client client = client(node, database)) {
+            for (int i = 0; i < ROUNDS; i++) {
+                assertDoneOrBusy(Client.text(client.send(Bytes.of(command), Bytes.of(HOLD + end), Bytes.of("0"))));
+            }
         }
     }
 
@@ -192,11 +299,20 @@ final class MemoryBudgetIT {
     }
 
     private static void assertDoneOrBusy(String reply) {
-        assertThat(reply).containsPattern("OK|BUSY|^[0-9]+$");
+        assertThat(reply).containsPattern("OK|BUSY|OOM command|^[0-9]+$");
     }
 
     private ServerProcess start() throws Exception {
-        StringBuilder yaml = new StringBuilder(Configs.singleNode("us-1", folder.resolve("data")));
+        return start("limits: {maxmemory: \"" + SupportedHeaps.ROWS.getFirst().keyPercentMax() + "%\"}\n");
+    }
+
+    private ServerProcess start(String settings) throws Exception {
+        String peer = "127.0.0.1:" + Ports.next();
+        StringBuilder yaml = new StringBuilder(settings)
+                .append("timeouts: {request: 60s}\n")
+                .append(Configs.singleNode("us-1", folder.resolve("data"))
+                        .replace("127.0.0.1:7400", peer)
+                        .replace("peer: \"127.0.0.1:0", "peer: \"" + peer));
         for (String database : List.of("quiet", "a", "b", "c", "d")) {
             yaml.append("  %s: {home: us, users: {default: {token: %s}}}\n".formatted(database, tokenOf(database)));
         }
@@ -228,7 +344,7 @@ final class MemoryBudgetIT {
             return http.send(request, HttpResponse.BodyHandlers.ofString())
                     .body()
                     .lines()
-                    .filter(line -> line.startsWith(name + "{"))
+                    .filter(line -> line.startsWith(name + "{") || line.startsWith(name + " "))
                     .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
                     .sum();
         } catch (IOException failed) {
@@ -247,8 +363,11 @@ final class MemoryBudgetIT {
         return URI.create("http://127.0.0.1:" + address(node, port).getPort() + path);
     }
 
+    /** Only the line in which the node reports its ports counts, because other lines may name other addresses. */
     private static InetSocketAddress address(ServerProcess node, String port) {
-        Matcher line = Pattern.compile(port + " \\S*:([0-9]+)").matcher(node.log());
+        Matcher started = STARTED.matcher(node.log());
+        assertThat(started.find()).isTrue();
+        Matcher line = Pattern.compile(port + " /?127\\.0\\.0\\.1:([0-9]+)").matcher(started.group());
         assertThat(line.find()).isTrue();
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(line.group(1)));
     }

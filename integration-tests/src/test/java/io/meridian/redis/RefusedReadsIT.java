@@ -3,13 +3,13 @@ package io.meridian.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.metadata.Database;
 import io.meridian.cluster.Client;
 import io.meridian.cluster.ClusterPlan;
 import io.meridian.cluster.LocalCluster;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.budget.Use;
+import io.meridian.metadata.Database;
 import io.meridian.testkit.Await;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -36,7 +36,8 @@ final class RefusedReadsIT {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        cluster = LocalCluster.start(new ClusterPlan(List.of("us", "eu"), 1, 0, "limits: {reply-bytes: 1MiB}\n"), folder);
+        cluster =
+                LocalCluster.start(new ClusterPlan(List.of("us", "eu"), 1, 0, "limits: {reply-bytes: 1MiB}\n"), folder);
         try (Client redis = cluster.client("us-1")) {
             Await.until(
                     "the index is created",
@@ -91,7 +92,8 @@ final class RefusedReadsIT {
     void aPageThatIsTooLargeClosesItsCursor(String node) throws Exception {
         try (Client redis = cluster.client(node)) {
             String id = open(redis);
-            assertThat(redis.pipeline(List.of("FT.CURSOR READ i " + id + " COUNT 15", "FT.CURSOR READ i " + id, "PING")))
+            assertThat(redis.pipeline(
+                            List.of("FT.CURSOR READ i " + id + " COUNT 15", "FT.CURSOR READ i " + id, "PING")))
                     .satisfiesExactly(
                             lost -> assertThat(lost).contains(LOST),
                             gone -> assertThat(gone).contains(GONE),
@@ -123,7 +125,8 @@ final class RefusedReadsIT {
     void pipelinedPagesArriveInOrder(String node) {
         try (Client redis = cluster.client(node)) {
             String read = "FT.CURSOR READ i " + open(redis);
-            List<String> pages = redis.pipeline(IntStream.range(1, 20).mapToObj(_ -> read).toList());
+            List<String> pages =
+                    redis.pipeline(IntStream.range(1, 20).mapToObj(_ -> read).toList());
 
             for (int i = 1; i < 20; i++) {
                 assertThat(pages.get(i - 1).replace("x", "")).contains("n, " + i + ",");
@@ -138,7 +141,8 @@ final class RefusedReadsIT {
         String records = IntStream.range(0, 12)
                 .mapToObj(i -> "{\"id\":\"r%d\",\"vector\":[%d%s]}".formatted(i, 12 - i, rest))
                 .collect(Collectors.joining(",", "[", "]"));
-        assertThat(post("us-1", "/vector/v/create", "{\"dimension_count\":1000}")).doesNotContain("error");
+        assertThat(post("us-1", "/vector/v/create", "{\"dimension_count\":1000}"))
+                .doesNotContain("error");
         assertThat(post("us-1", "/vector/v/upsert", records)).contains("Success");
         String first = post(
                 "us-1",
@@ -159,7 +163,8 @@ final class RefusedReadsIT {
         String discards = "local n = 0 for i = 1, 200 do n = n + #string.rep('x', 100000) end return n";
         try (Client redis = cluster.client("us-1")) {
             assertThat(withoutMemory("us-1", () -> evalReadOnly(redis, keeps))).startsWith("-BUSY");
-            assertThat(withoutMemory("us-1", () -> evalReadOnly(redis, discards))).isEqualTo("20000000");
+            assertThat(withoutMemory("us-1", () -> evalReadOnly(redis, discards)))
+                    .isEqualTo("20000000");
             assertThat(evalReadOnly(redis, keeps)).isEqualTo("20");
             assertThat(cluster.node("us-1").router().budget().used(Use.SCRIPTS)).isZero();
         }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.resp;
 
-import io.meridian.router.session.Reads;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
@@ -15,6 +14,7 @@ import io.meridian.router.budget.UnreadReplies.Loss;
 import io.meridian.router.common.ReplySink;
 import io.meridian.router.listener.IoUringSockets;
 import io.meridian.router.listener.WriteProgress;
+import io.meridian.router.session.Reads;
 import io.meridian.router.stats.Incident;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -261,7 +261,8 @@ final class RespOutput {
                 }
             }
         }
-        Reads.Page page = reply instanceof Reply.Failure && !(result instanceof Reply.Failure) ? session.deliveredPage() : null;
+        Reads.Page page =
+                reply instanceof Reply.Failure && !(result instanceof Reply.Failure) ? session.deliveredPage() : null;
         if (page == null) {
             put(slot, reply, bytes);
         } else {

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.rest;
 
-import java.util.ArrayList;
-import io.meridian.router.common.RouterErrors;
-import io.meridian.router.session.Reads;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Errors;
@@ -26,8 +23,11 @@ import io.meridian.rest.message.RestResponse;
 import io.meridian.rest.signature.RequestNonce;
 import io.meridian.router.RouterSession;
 import io.meridian.router.common.Access;
+import io.meridian.router.common.RouterErrors;
 import io.meridian.router.consistency.ReadConsistency;
+import io.meridian.router.session.Reads;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

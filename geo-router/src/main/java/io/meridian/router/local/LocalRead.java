@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.local;
 
-import io.meridian.engine.budget.Use;
-import io.meridian.engine.budget.Reservation;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.Reservation;
+import io.meridian.engine.budget.Use;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.keyspace.KeyspaceView;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.local;
 
-import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.FailureKind;
+import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.index.IndexHost;
 import io.meridian.router.budget.TimeBudgets;

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.session;
 
-import io.meridian.router.common.RouterErrors;
-import io.meridian.engine.FailureKind;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.ReplySize;
 import io.meridian.engine.command.Command;
@@ -23,6 +22,7 @@ import io.meridian.router.common.ClientState;
 import io.meridian.router.common.Loop;
 import io.meridian.router.common.NodeContext;
 import io.meridian.router.common.ReplySink;
+import io.meridian.router.common.RouterErrors;
 import io.meridian.router.consistency.MinIndexes;
 import io.meridian.router.consistency.ReadConsistency;
 import io.meridian.router.local.CheckedQuery;

@@ -18,7 +18,8 @@ import java.util.function.Consumer;
  * @param writer writes the result for the replies
  * @param ifNoIndex the result if the index does not exist; empty if that is an error
  */
-record Result(long fixedBytes, BiConsumer<ResultWriter, List<Reply>> writer, String ifNoIndex, Optional<Args> undo) implements ReplyEncoder {
+record Result(long fixedBytes, BiConsumer<ResultWriter, List<Reply>> writer, String ifNoIndex, Optional<Args> undo)
+        implements ReplyEncoder {
     /** The 4 bytes of a float grow by up to 12 as text. */
     private static final int GROWTH = 3;
 

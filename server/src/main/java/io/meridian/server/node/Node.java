@@ -11,6 +11,7 @@ import io.meridian.control.controller.MoveOperations;
 import io.meridian.control.controller.ReplicaOperations;
 import io.meridian.control.controller.TopologyOperations;
 import io.meridian.control.doctor.Doctor;
+import io.meridian.control.doctor.MachineChecks;
 import io.meridian.control.doctor.SeedCheck;
 import io.meridian.control.doctor.Verifications;
 import io.meridian.control.migration.Exports;
@@ -22,6 +23,7 @@ import io.meridian.control.operation.Operators;
 import io.meridian.control.operation.Outcome;
 import io.meridian.control.replay.ReplayOperation;
 import io.meridian.control.replay.SurvivingHistory;
+import io.meridian.engine.budget.SupportedHeaps;
 import io.meridian.index.IndexedReplica;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.GroupId;
@@ -43,6 +45,7 @@ import io.meridian.server.metrics.Meters;
 import io.meridian.server.tls.Certificates;
 import io.meridian.server.trace.OtlpTracer;
 import io.meridian.store.Replica;
+import io.meridian.store.Store;
 import io.meridian.store.files.FileErrors;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.files.VoterMismatchException;
@@ -389,6 +392,10 @@ public final class Node implements AutoCloseable {
                         .addTo(operations));
         doctor.check("verifications", verifications::findings);
         observability.addChecks(serving, config, certificates);
+        if (given.isEmpty()) {
+            // Nodes that share a process, as in the demo, overcommit its heap on purpose.
+            checkHeap(serving, shared.heapBytes());
+        }
         DatabaseBackups databaseBackups = serving.catalog().startBackups(config, serving.store());
         components.add("backups of databases", databaseBackups);
         doctor.check("backups of databases", databaseBackups::findings);
@@ -531,6 +538,16 @@ public final class Node implements AutoCloseable {
                                 + " " + database.home() + "' first");
             }
         }
+    }
+
+    private void checkHeap(Serving serving, long heapBytes) {
+        Store store = serving.store();
+        doctor.check(
+                "the heap",
+                () -> MachineChecks.heap(heapBytes, store.memoryRules().bytesMax(), store.memoryBytes()));
+        SupportedHeaps.shortage(heapBytes, store.memoryRules().bytesMax())
+                .ifPresent(shortage ->
+                        LOG.warn("the node's heap is too small: {}. {}", shortage.problem(), shortage.remedy()));
     }
 
     private void requireHeap(long heapBytes) throws StartException {

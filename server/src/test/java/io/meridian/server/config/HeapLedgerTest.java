@@ -3,7 +3,7 @@ package io.meridian.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.SupportedHeaps;
 import io.meridian.engine.budget.Use;
 import io.meridian.testkit.Configs;
 import io.meridian.testkit.SourceTree;
@@ -61,20 +61,27 @@ final class HeapLedgerTest {
     }
 
     @Test
-    void theSumFitsEveryHeapThatTheManualSupports() throws ConfigException {
-        List<MatchResult> rows = SUPPORTED
-                .matcher(Sources.read(SourceTree.ROOT.resolve("docs/operations.md")))
-                .results()
-                .toList();
+    void theManualListsTheSupportedHeaps() throws ConfigException {
+        assertThat(SUPPORTED
+                        .matcher(Sources.read(SourceTree.ROOT.resolve("docs/operations.md")))
+                        .results()
+                        .map(row -> new SupportedHeaps.Row(heapOf(row), Integer.parseInt(row.group(3)))))
+                .containsExactlyElementsOf(SupportedHeaps.ROWS);
+        assertThat((long) SupportedHeaps.ROWS.getLast().keyPercentMax())
+                .isEqualTo(defaults().maxMemory().amount());
+    }
+
+    @Test
+    void theSumFitsEveryHeapThatGetsNoWarning() throws ConfigException {
         Limits defaults = defaults();
-        assertThat(heapOf(rows.getFirst())).isEqualTo(NodeBudget.HEAP_BYTES_MIN);
-        assertThat(Long.parseLong(rows.getLast().group(3)))
-                .isEqualTo(defaults.maxMemory().amount());
+        List<SupportedHeaps.Row> rows = SupportedHeaps.ROWS;
 
         for (int i = 0; i < rows.size(); i++) {
-            long until = i + 1 < rows.size() ? heapOf(rows.get(i + 1)) : 64L << 30;
-            for (long heap = heapOf(rows.get(i)); heap < until; heap += heap / 4) {
-                long keys = heap / 100 * Long.parseLong(rows.get(i).group(3));
+            long until = i + 1 < rows.size() ? rows.get(i + 1).heapBytes() * 9 / 10 : 64L << 30;
+            for (long heap = rows.get(i).heapBytes(); heap < until; heap += heap / 4) {
+                long keys = heap / 100 * rows.get(i).keyPercentMax();
+                assertThat(SupportedHeaps.shortage(heap, keys)).isEmpty();
+                assertThat(SupportedHeaps.shortage(heap, keys + heap / 100)).isPresent();
                 assertThat((IDLE_NODE_BYTES + LEDGER.sum(heap, keys, defaults)) / MIB)
                         .as("MiB that the limits allow in a heap of %d MiB", heap / MIB)
                         .isLessThan(heap / MIB);

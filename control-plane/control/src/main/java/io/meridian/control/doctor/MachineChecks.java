@@ -2,6 +2,8 @@
 package io.meridian.control.doctor;
 
 import io.meridian.control.doctor.Finding.Severity;
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.SupportedHeaps;
 import io.meridian.metadata.Database;
 import io.meridian.store.Replica;
 import io.meridian.store.Store;
@@ -207,6 +209,19 @@ public final class MachineChecks {
             found.add(full("all databases", usedBytes, rules.bytesMax()));
         }
         return found;
+    }
+
+    /** Reports a heap that is too small for the memory limit. It is a note until the keys exceed the safe share. */
+    public static List<Finding> heap(long heapBytes, long keyBytesMax, long usedBytes) {
+        boolean isAtRisk = SupportedHeaps.shortage(Math.max(heapBytes, NodeBudget.HEAP_BYTES_MIN), usedBytes)
+                .isPresent();
+        return SupportedHeaps.shortage(heapBytes, keyBytesMax).stream()
+                .map(shortage -> new Finding(
+                        isAtRisk ? Severity.WARNING : Severity.NOTE,
+                        "heap-small",
+                        shortage.problem(),
+                        shortage.remedy()))
+                .toList();
     }
 
     private static boolean isNear(long bytes, long bytesMax) {

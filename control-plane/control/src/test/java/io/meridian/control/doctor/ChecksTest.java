@@ -30,6 +30,15 @@ final class ChecksTest {
     private static final long MIB = 1 << 20;
 
     @Test
+    void aSmallHeapIsANoteUntilTheKeysExceedItsSafeShare() {
+        assertThat(MachineChecks.heap(512 * MIB, 153 * MIB, 153 * MIB)).isEmpty();
+        assertThat(MachineChecks.heap(2_048 * MIB, 1_228 * MIB, 0)).isEmpty();
+        assertFinding(MachineChecks.heap(1_024 * MIB, 614 * MIB, 512 * MIB), Severity.NOTE, "more than 50%");
+        assertFinding(MachineChecks.heap(1_024 * MIB, 614 * MIB, 513 * MIB), Severity.WARNING, "more than 50%");
+        assertFinding(MachineChecks.heap(256 * MIB, MIB, 0), Severity.NOTE, "below the supported minimum");
+    }
+
+    @Test
     void aCheckThatHangsOrFailsIsAFindingAndIsNotStartedTwice() throws InterruptedException {
         Checks checks = new Checks(NodeClock.ofSystem());
         CountDownLatch free = new CountDownLatch(1);

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.script;
 
-import io.meridian.engine.budget.Reservation;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.Reservation;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.TreeMap;

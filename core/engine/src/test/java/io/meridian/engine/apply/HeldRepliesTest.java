@@ -35,7 +35,8 @@ class HeldRepliesTest {
     void repliesThatKeepOldValuesAreDroppedAndTheirWritesApplied() {
         apply(Stream.of("SETRANGE a 399999 x"));
 
-        List<Reply> replies = apply(IntStream.range(0, 10).boxed().flatMap(i -> Stream.of("GETEX a", "SETRANGE a 0 " + i)));
+        List<Reply> replies =
+                apply(IntStream.range(0, 10).boxed().flatMap(i -> Stream.of("GETEX a", "SETRANGE a 0 " + i)));
 
         assertThat(replies).filteredOn(Reply.Bulk.class::isInstance).hasSize(3);
         assertThat(((Reply.Failure) replies.get(6)).kind()).isEqualTo(FailureKind.APPLIED);

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.family.script;
 
-import io.meridian.engine.budget.Reservation;
-import io.meridian.engine.FailureKind;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
+import io.meridian.engine.FailureKind;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Numbers;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.Reservation;
 import io.meridian.engine.command.Execution;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
@@ -207,7 +207,10 @@ final class ScriptHost {
         } catch (LimitException limit) {
             return in.keys()
                     .scriptWork()
-                    .reachLimit(limit.isOfHost() ? NO_MEMORY : new Reply.Failure("ERR " + limit.getMessage() + " script: " + name));
+                    .reachLimit(
+                            limit.isOfHost()
+                                    ? NO_MEMORY
+                                    : new Reply.Failure("ERR " + limit.getMessage() + " script: " + name));
         } catch (RuntimeException fault) {
             if (hasCommandFailed) {
                 // The command may have left partial changes that nobody must see, so propagate the failure.
