@@ -2,10 +2,7 @@
 package io.meridian.engine.codec;
 
 import io.meridian.engine.Bytes;
-import io.meridian.engine.CorruptBytesException;
-import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
-import java.util.zip.Inflater;
 
 /**
  * Compresses the chunks of a long encoding separately, for a group that holds them in memory until the last has
@@ -40,22 +37,13 @@ public final class ZlibChunks {
         }
     }
 
-    /** Expands chunks. Not thread-safe. */
+    /** Expands chunks, with the same result on every system. Not thread-safe. */
     public static final class Expander {
-        private final byte[] buffer = new byte[CHUNK_BYTES_MAX + 1];
+        private final ZlibDecoder decoder = new ZlibDecoder(CHUNK_BYTES_MAX);
 
         /** Returns the content in an array of its own; throws CorruptBytesException for a malformed chunk. */
         public Bytes expand(Bytes chunk) {
-            try (Inflater inflater = new Inflater()) {
-                inflater.setInput(chunk.array(), chunk.offset(), chunk.length());
-                int length = inflater.inflate(buffer);
-                if (!inflater.finished() || length > CHUNK_BYTES_MAX) {
-                    throw new CorruptBytesException("a compressed chunk is truncated or too long");
-                }
-                return Bytes.of(buffer, 0, length).copy();
-            } catch (DataFormatException _) {
-                throw new CorruptBytesException("a compressed chunk is malformed");
-            }
+            return decoder.decode(chunk);
         }
     }
 }
