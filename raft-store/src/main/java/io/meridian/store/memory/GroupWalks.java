@@ -94,12 +94,13 @@ public final class GroupWalks {
     }
 
     /**
-     * Blocks the applier until the group's snapshot or digest has ended, if a large value is about to be decoded. The
-     * walk would retain the value's parts, which the decoder releases to make room. The caller must hold no lock.
+     * Blocks the applier until the group's walk has ended, or cancels it, if a database is about to decode a large
+     * value. The walk would retain the value's parts, which the decoder releases to make room. The caller must hold no
+     * lock.
      */
-    public void awaitEndBeforeLoading(long valueBytes) {
+    public void awaitEndBeforeLoading(int database, long valueBytes) {
         Walk running = walk;
-        if (running != null) {
+        if (running != null && (!running.isPacedByClient() || running.keysMatch(keys -> keys.needsKeysOf(database)))) {
             memory.awaitEnd(running, valueBytes);
         }
     }

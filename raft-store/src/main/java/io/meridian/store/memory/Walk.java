@@ -7,6 +7,7 @@ import io.meridian.store.lock.GroupLock;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * The memory accounting of one running snapshot, digest or export, for {@link WalkBudget}.
@@ -80,6 +81,16 @@ final class Walk {
         try {
             keys.cancel(reason);
             keptBytes = 0;
+        } finally {
+            lock.unlockExclusive(stamp);
+        }
+    }
+
+    /** Inspects the keys under the exclusive lock. The caller must hold no lock. */
+    boolean keysMatch(Predicate<KeysSnapshot> condition) {
+        long stamp = lock.lockExclusively();
+        try {
+            return condition.test(keys);
         } finally {
             lock.unlockExclusive(stamp);
         }

@@ -77,10 +77,13 @@ public final class WalkBudget {
 
     /** Returns whether the thread was interrupted, which clears its flag. */
     private synchronized boolean awaitRelease(boolean isWalked) {
+        return isExceeded(isWalked) && awaitSignal();
+    }
+
+    /** Returns whether the thread was interrupted, which clears its flag. */
+    private synchronized boolean awaitSignal() {
         try {
-            if (isExceeded(isWalked)) {
-                TimeUnit.MILLISECONDS.timedWait(this, RECHECK_MILLIS);
-            }
+            TimeUnit.MILLISECONDS.timedWait(this, RECHECK_MILLIS);
             return false;
         } catch (InterruptedException _) {
             return true;
@@ -126,16 +129,23 @@ public final class WalkBudget {
         }
     }
 
-    /** Blocks until a walk has ended or stalls, unless it is paced by a client or may retain this many bytes. */
-    synchronized void awaitEnd(Walk walk, long bytes) {
-        try {
-            while (bytes > budgetBytes()
-                    && walks.contains(walk)
-                    && !walk.isPacedByClient()
-                    && walk.idleNanos() <= STALLED_NANOS) {
-                TimeUnit.MILLISECONDS.timedWait(this, RECHECK_MILLIS);
+    /**
+     * Blocks until a walk has ended, unless it may retain this many bytes. One that is paced by a client or stalls is
+     * cancelled, and awaited only if it is in the middle of a large value. The caller must hold no group's lock.
+     */
+    void awaitEnd(Walk walk, long bytes) {
+        boolean isInterrupted = false;
+        while (!isInterrupted && bytes > budgetBytes() && walks.contains(walk)) {
+            if (walk.isPacedByClient() || walk.idleNanos() > STALLED_NANOS) {
+                walk.cancel("the node needs its memory for a large key that is being imported, restored or moved");
+                long budgetBytes = budgetBytes();
+                if (walk.keysMatch(keys -> keys.takenBytes() <= budgetBytes)) {
+                    return;
+                }
             }
-        } catch (InterruptedException _) {
+            isInterrupted = awaitSignal();
+        }
+        if (isInterrupted) {
             Thread.currentThread().interrupt();
         }
     }

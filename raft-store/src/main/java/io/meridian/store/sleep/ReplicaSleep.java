@@ -454,8 +454,8 @@ public final class ReplicaSleep implements Residency.Host {
     }
 
     @Override
-    public void prepareLoad(long bytes, long freeBytes) {
-        state.walks().awaitEndBeforeLoading(bytes);
+    public void prepareLoad(int database, long bytes, long freeBytes) {
+        state.walks().awaitEndBeforeLoading(database, bytes);
         long neededBytes = Math.min(bytes, freeBytes);
         if (node.reserve(neededBytes, false, this)) {
             node.release(neededBytes);

@@ -113,6 +113,42 @@ final class OldValuesTest {
         assertThat(maxHeld.get()).isLessThan(HEAP_BYTES * 3 / 4 + 2 * VALUE_BYTES);
     }
 
+    private void pushParts() {
+        for (int i = 0; i < KEYS; i++) {
+            apply("RPUSH", "parts", "a".repeat(VALUE_BYTES));
+        }
+    }
+
+    @Test
+    void anExportIsCancelledBeforeItsDatabaseDecodesALargeValue() {
+        pushParts();
+        try (DatabaseWalk export = new DatabaseWalk(state, state.beginWalk(0).orElseThrow())) {
+            state.walks().awaitEndBeforeLoading(1, HEAP_BYTES / 2);
+            state.walks().awaitEndBeforeLoading(0, VALUE_BYTES);
+            export.check();
+
+            state.walks().awaitEndBeforeLoading(0, HEAP_BYTES / 2);
+
+            assertThatThrownBy(export::check).hasMessageContaining("a large key");
+        }
+    }
+
+    @Test
+    void aLargeValueIsDecodedOnlyOnceAnExportHasReleasedItsParts() throws InterruptedException {
+        pushParts();
+        Thread applier;
+        try (DatabaseWalk export = new DatabaseWalk(state, state.beginWalk(0).orElseThrow())) {
+            assertThat(export.take()).isTrue();
+
+            applier = Thread.ofPlatform().daemon().start(() -> state.walks().awaitEndBeforeLoading(0, HEAP_BYTES / 2));
+
+            Await.until(
+                    "it waits or ends", () -> !applier.isAlive() || applier.getState() == Thread.State.TIMED_WAITING);
+            assertThat(applier.isAlive()).isTrue();
+        }
+        assertThat(applier.join(Duration.ofSeconds(30))).isTrue();
+    }
+
     @Test
     void aSnapshotThatHangsIsCancelled() {
         writeAll("a");

@@ -134,7 +134,7 @@ final class Items {
         executor.beginItem(in.at() - start, reader.restoreStamp() != Provenance.NONE);
         int database = reader.database();
         if (keys.budget().hasCeiling() && item instanceof ItemReader.Line line) {
-            prepareLoad(line.args());
+            prepareLoad(database, line.args());
         }
         Residency residency = keys.residency();
         residency.enter(
@@ -184,14 +184,14 @@ final class Items {
     }
 
     /** Lets this replica make room for a large value, which it cannot do while the command decodes it. */
-    private void prepareLoad(Args line) {
+    private void prepareLoad(int database, Args line) {
         if (commands.requireAgain(line) instanceof Command.Write write
                 && write.spec().has(Flag.LOADS_VALUES)
                 && write.parser().parseAgain(line) instanceof Command.Load load) {
             long bytes = load.decodedBytes();
             long freeBytes = keys.budget().freeBytes();
             if (bytes > 0) {
-                keys.readers().runUnlocked(() -> keys.residency().prepareLoad(bytes, freeBytes));
+                keys.readers().runUnlocked(() -> keys.residency().prepareLoad(database, bytes, freeBytes));
             }
         }
     }

@@ -101,6 +101,23 @@ public final class KeysSnapshot {
         return retained.bytes;
     }
 
+    /** Whether it has yet to pass some keys of a database. Needs the group's exclusive lock. */
+    public boolean needsKeysOf(int database) {
+        return parts.stream().skip(released).anyMatch(part -> part.database == database);
+    }
+
+    /**
+     * The size of the large values that the last {@link #take} captured, which {@link #cancel} does not free. Needs the
+     * group's exclusive lock.
+     */
+    public long takenBytes() {
+        long bytes = 0;
+        for (int i = 0; i < taken.size(); i++) {
+            bytes += taken.isPacked(i) ? 0 : Slot.memoryBytes(taken.get(i));
+        }
+        return bytes;
+    }
+
     /** Frees the old values immediately, and makes the next {@link #take} fail. Needs the group's exclusive lock. */
     public void cancel(String reason) {
         if (cancellation == null) {

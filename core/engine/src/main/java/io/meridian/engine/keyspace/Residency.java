@@ -56,7 +56,7 @@ public final class Residency {
         default void expectWrite(int database) {}
 
         /** See {@link Residency#prepareLoad}. */
-        default void prepareLoad(long bytes, long freeBytes) {}
+        default void prepareLoad(int database, long bytes, long freeBytes) {}
     }
 
     /**
@@ -469,8 +469,8 @@ public final class Residency {
      * @param bytes about the most that the value takes
      * @param freeBytes the memory that the leader has counted as free, including that of keys which can go to disk
      */
-    public void prepareLoad(long bytes, long freeBytes) {
-        host.prepareLoad(bytes, freeBytes);
+    public void prepareLoad(int database, long bytes, long freeBytes) {
+        host.prepareLoad(database, bytes, freeBytes);
     }
 
     /** Lets the host start waking a database that a later entry will write to. */

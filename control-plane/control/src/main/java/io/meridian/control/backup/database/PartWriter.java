@@ -152,6 +152,7 @@ final class PartWriter {
             RdbExport rdb = new RdbExport(layout, BackupStorage.CHUNK_BYTES);
             rdb.writeFile(replica.group(), walk.cursor(), walk::take, chunk -> {
                 requireWanted();
+                walk.check();
                 upload.add(chunk);
             });
             upload.endFile(
