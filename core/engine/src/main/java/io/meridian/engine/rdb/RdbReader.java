@@ -63,6 +63,15 @@ public final class RdbReader {
         /** Called before this many bytes of a string are read. */
         default void reads(int bytes) {}
 
+        /** Called in place of {@link #expands} before a string of a load is decompressed to this length. */
+        default void decompresses(int bytes) {}
+
+        /** Called before each element. The strings of the earlier ones have been copied into the value. */
+        default void beginsElement() {}
+
+        /** Called before the reader makes temporary copies of this size. */
+        default void copies(long bytes) {}
+
         /**
          * Whether the value may fill the memory. Its reader must then report its real size instead of estimates from
          * the encoding, and must not hold much of that encoding at once.
@@ -154,7 +163,11 @@ public final class RdbReader {
             throw new CorruptBytesException(compressed + " compressed bytes cannot expand to " + length);
         }
         StringValue.checkLength(length);
-        expands(length);
+        if (isLoad()) {
+            guard.decompresses((int) length);
+        } else {
+            expands(length);
+        }
         return Lzf.decompress(raw(compressed), (int) length);
     }
 
@@ -167,6 +180,7 @@ public final class RdbReader {
     /** Reports that a value has grown by one element, with a supplier of its current size. */
     public void grows(LongSupplier memoryBytes) {
         elements++;
+        guard.beginsElement();
         if (elements % CHECK_INTERVAL == 0) {
             guard.grows(elements, memoryBytes.getAsLong());
         }
@@ -175,6 +189,11 @@ public final class RdbReader {
     /** Reports a value's current size at once, without counting an element. */
     public void hasGrownTo(long memoryBytes) {
         guard.grows(elements, memoryBytes);
+    }
+
+    /** See {@link MemoryGuard#copies}. */
+    public void copies(long bytes) {
+        guard.copies(bytes);
     }
 
     /** Wraps an iterator so that each element is reported through {@link #grows}. */

@@ -46,7 +46,7 @@ final class BackupJobs implements AutoCloseable {
     private static final long PENDING_MILLIS_MAX = TimeUnit.HOURS.toMillis(6);
 
     /** Each job that reads or writes files buffers a few chunks and a command. */
-    private static final int CONCURRENT_JOBS_MAX = 2;
+    static final int CONCURRENT_JOBS_MAX = 2;
 
     private static final int FINDINGS_MAX = 10;
 

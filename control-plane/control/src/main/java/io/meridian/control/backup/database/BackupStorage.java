@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,10 +52,7 @@ final class BackupStorage implements AutoCloseable {
 
     static final int CHUNK_BYTES = 4 << 20;
 
-    /** A value that is decoded for validation may use up to 1/N of the heap. Its checksum covers a larger one. */
-    private static final int HEAP_PER_VALUE = 16;
-
-    /** The same below feature level 4, where each value must be decoded before the database is emptied. */
+    /** Below feature level 4 each value must be decoded before the database is emptied, in up to 1/N of the heap. */
     private static final int HEAP_PER_REQUIRED_VALUE = 4;
 
     private static final String NOT_SHARED = ": all nodes must share one 'backup.folder' or 'backup.s3.bucket'";
@@ -75,6 +73,9 @@ final class BackupStorage implements AutoCloseable {
 
         /** Reports offsets of a segment that no node had when the backup was made. */
         default void lacks(Bytes segmentKey, long fromOffset, long endOffset) {}
+
+        /** Called while a command of more than a chunk is being read, so that earlier ones can be released. */
+        default void expectLarge() {}
     }
 
     BackupStorage(Optional<Target> target, String cluster, String node, Path spoolFolder, ReadMemory.Node memory) {
@@ -227,7 +228,7 @@ final class BackupStorage implements AutoCloseable {
         /** Reads the part back, and returns it only if it can be restored. */
         BackupPartRecord finish(Commands commands) {
             BackupPartRecord written = part.build();
-            read(backup, written, new SegmentCommands.Options(0, true), FeatureLevels.KNOWN.highest(), commands);
+            read(backup, written, new SegmentCommands.Options(0, true), FeatureLevels.KNOWN.highest(), true, commands);
             return written;
         }
 
@@ -251,18 +252,31 @@ final class BackupStorage implements AutoCloseable {
     }
 
     /**
-     * Reads a part, checks each chunk and each value, and passes on its commands, which are the same each time. Returns
-     * only if the whole part is intact and every key can be restored.
+     * Reads a part, checks each chunk and each value, and passes on its commands. Returns only if the whole part is
+     * intact and every key can be restored. A value that the free heap cannot hold is covered only by the checksums.
      *
-     * @param salt makes the ids of the restored segments; see {@link SegmentCommands.Options}
      * @param level the feature level at which the commands must run
      */
+    void verify(BackupRecord backup, BackupPartRecord part, int level, Commands commands) {
+        read(backup, part, new SegmentCommands.Options(0, false), level, true, commands);
+    }
+
+    /**
+     * Like {@link #verify}, but leaves it to the group to decode the values. The commands are the same each time.
+     *
+     * @param salt makes the ids of the restored segments; see {@link SegmentCommands.Options}
+     */
     void read(BackupRecord backup, BackupPartRecord part, long salt, int level, Commands commands) {
-        read(backup, part, new SegmentCommands.Options(salt, false), level, commands);
+        read(backup, part, new SegmentCommands.Options(salt, false), level, false, commands);
     }
 
     private void read(
-            BackupRecord backup, BackupPartRecord part, SegmentCommands.Options options, int level, Commands commands) {
+            BackupRecord backup,
+            BackupPartRecord part,
+            SegmentCommands.Options options,
+            int level,
+            boolean decodesValues,
+            Commands commands) {
         MessageDigest digest = sha256();
         GroupFiles folder = folderOf(backup);
         InputStream file = new PartsStream(part.getChunks(), number -> {
@@ -270,11 +284,16 @@ final class BackupStorage implements AutoCloseable {
             digest.update(chunk.array(), chunk.offset(), chunk.length());
             return chunk;
         });
-        long heapBytes = memory.heapBytes();
-        ValueCheck values = level >= FeatureLevels.LEVEL_4
-                ? new ValueCheck(level, heapBytes / HEAP_PER_VALUE, true)
-                : new ValueCheck(level, heapBytes / HEAP_PER_REQUIRED_VALUE);
         try (ReadMemory held = new ReadMemory(memory)) {
+            ValueCheck values = level >= FeatureLevels.LEVEL_4
+                    ? new ValueCheck(level, decodesValues ? held::checkBytesMax : () -> 0, true)
+                    : new ValueCheck(level, memory.heapBytes() / HEAP_PER_REQUIRED_VALUE);
+            LongConsumer guard = commandBytes -> {
+                if (commandBytes > CHUNK_BYTES) {
+                    commands.expectLarge();
+                }
+                held.command(commandBytes);
+            };
             SharedFiles<StoredSegment> shared = segmentsOf(backup);
             boolean lacksRecords = part.getLostBytes() > 0;
             if (lacksRecords && level < FeatureLevels.LEVEL_4) {
@@ -284,7 +303,7 @@ final class BackupStorage implements AutoCloseable {
                     ? List.of()
                     : shared.readList(backup.getId() + "/" + listOf(part.getFile()));
             SegmentCommands segments = new SegmentCommands(shared, stored, lacksRecords, options, commands);
-            var _ = RdbImport.ofBackup(file, values, held::command, receiverFor(commands, segments))
+            var _ = RdbImport.ofBackup(file, values, guard, receiverFor(commands, segments))
                     .read();
         } catch (UnusableException | CorruptBytesException damaged) {
             if (damaged instanceof UnusableException unusable && unusable.lacksKey()) {

@@ -59,6 +59,9 @@ final class GroupLoader {
 
     /** Returns once all added commands are applied. */
     void flush() {
+        if (starts.isEmpty()) {
+            return;
+        }
         long first = added - starts.size();
         while (applied < added) {
             if (!tenure.isHeld()) {

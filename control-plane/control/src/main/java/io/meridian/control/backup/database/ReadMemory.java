@@ -11,14 +11,20 @@ import java.util.function.LongSupplier;
  */
 final class ReadMemory implements AutoCloseable {
     /**
-     * Limit (management): Element of a collection, or queued message, in a database's backup; below feature level 5,
-     * any value up to {RdbExport.BACKUP_COMMAND_BYTES_MAX} | 1/{HEAP_PER_COMMAND} of the heap, or
-     * 1/{FREE_HEAP_PER_COMMAND} of what the keys leave of it, whichever is more | The backup or the restore fails
+     * Limit (management): Element of a collection, if 0.4.0 or earlier has made the backup; below feature level 5, any
+     * value up to {RdbExport.BACKUP_COMMAND_BYTES_MAX} | 1/{HEAP_PER_COMMAND} of the heap, or
+     * 1/{FREE_HEAP_PER_COMMAND} of what the keys leave of it, whichever is more | The restore fails
      */
     private static final int HEAP_PER_COMMAND = 24;
 
-    /** A command is copied about eight times on its way through the log. */
-    private static final int FREE_HEAP_PER_COMMAND = 10;
+    /** Five copies of a command exist while it is applied: the batch, its line, the proposal, the entry, the value. */
+    private static final int FREE_HEAP_PER_COMMAND = 6;
+
+    /** A check may always use 1/N of the heap to decode a value. */
+    private static final int HEAP_PER_CHECK = 16;
+
+    /** It may use more while the checks of all jobs, the keys and the requests stay within this share of the heap. */
+    private static final int CHECKS_PERCENT_MAX = 80;
 
     /** The copies that the job itself holds. */
     private static final int COMMAND_COPIES = 4;
@@ -54,10 +60,16 @@ final class ReadMemory implements AutoCloseable {
                     (node.heapBytes - node.keyBytes.getAsLong()) / FREE_HEAP_PER_COMMAND);
             if (bytes > bytesMax) {
                 throw JobException.permanent("more than " + bytesMax + " bytes of a value must be loaded at once,"
-                        + " which needs a larger heap. Below feature level 5 that can be the whole value");
+                        + " which needs a larger heap, or feature level 5 and a backup of 0.5.0 or later");
             }
         }
         hold(neededBytes);
+    }
+
+    /** The heap that decoding one value may take now, in order to check it. */
+    long checkBytesMax() {
+        long freeBytes = node.heapBytes / 100 * CHECKS_PERCENT_MAX - node.keyBytes.getAsLong() - node.budget.used();
+        return Math.max(node.heapBytes / HEAP_PER_CHECK, freeBytes / BackupJobs.CONCURRENT_JOBS_MAX);
     }
 
     private void hold(long bytes) {

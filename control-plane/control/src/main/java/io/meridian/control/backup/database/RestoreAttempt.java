@@ -263,7 +263,7 @@ final class RestoreAttempt {
         }
         SavedTopics topics = new SavedTopics();
         backup.getPartsList()
-                .forEach(part -> storage().read(backup, part, 0, level, (number, args) -> {
+                .forEach(part -> storage().verify(backup, part, level, (number, args) -> {
                     if (number == HiddenKeyspace.NUMBER) {
                         topics.accept(args.get(0), args.get(1));
                     }
@@ -372,8 +372,9 @@ final class RestoreAttempt {
     }
 
     private void load(Map<String, GroupLoader> loaders, long salt, int level) {
-        for (BackupPartRecord part : job.getBackup().getPartsList()) {
-            storage().read(job.getBackup(), part, salt, level, (number, args) -> {
+        BackupStorage.Commands commands = new BackupStorage.Commands() {
+            @Override
+            public void accept(int number, List<Bytes> args) {
                 // Every group has the functions. Each other command names its key first.
                 boolean isHidden = number >= HiddenKeyspace.NUMBER;
                 if (!isHidden && args.getFirst().isWord("FUNCTION")) {
@@ -382,7 +383,15 @@ final class RestoreAttempt {
                     Optional.ofNullable(loaders.get(isHidden ? layout.main() : layout.groupOf(args.get(1))))
                             .ifPresent(loader -> loader.add(number, args));
                 }
-            });
+            }
+
+            @Override
+            public void expectLarge() {
+                loaders.values().forEach(GroupLoader::flush);
+            }
+        };
+        for (BackupPartRecord part : job.getBackup().getPartsList()) {
+            storage().read(job.getBackup(), part, salt, level, commands);
         }
         loaders.values().forEach(GroupLoader::flush);
     }

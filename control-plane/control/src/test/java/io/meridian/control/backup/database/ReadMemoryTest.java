@@ -31,14 +31,23 @@ class ReadMemoryTest {
     }
 
     @Test
+    void aCheckMayUseItsJobsShareOfTheFreeHeap() {
+        try (ReadMemory empty = besideKeysOf(0);
+                ReadMemory full = besideKeysOf(330 * MIB)) {
+            assertThat(empty.checkBytesMax()).isBetween(HEAP_BYTES / 4, HEAP_BYTES / 5 * 2);
+            assertThat(full.checkBytesMax()).isEqualTo(HEAP_BYTES / 16);
+        }
+    }
+
+    @Test
     void aCommandThatTheHeapMightNotHoldEndsTheJob() {
         try (ReadMemory empty = besideKeysOf(0);
                 ReadMemory full = besideKeysOf(300 * MIB)) {
-            empty.command(48 * MIB);
-            full.command(20 * MIB);
+            empty.command(80 * MIB);
+            full.command(30 * MIB);
 
-            assertThatThrownBy(() -> empty.command(49 * MIB)).hasMessageContaining("needs a larger heap");
-            assertThatThrownBy(() -> full.command(21 * MIB))
+            assertThatThrownBy(() -> empty.command(81 * MIB)).hasMessageContaining("needs a larger heap");
+            assertThatThrownBy(() -> full.command(31 * MIB))
                     .isInstanceOfSatisfying(
                             JobException.class,
                             failure -> assertThat(failure.isPermanent()).isTrue());

@@ -142,7 +142,7 @@ public final class DumpCommands {
                 throw new CommandException(Errors.OUT_OF_MEMORY);
             }
         };
-        Value value = value(payload, bytes -> new LoadGuard(bytes, memory), keys, seed);
+        Value value = value(payload, bytes -> new LoadGuard(bytes, LoadGuard.UNCOUNTED_BYTES, memory), keys, seed);
         memory.accept(value.memoryBytes());
         return value;
     }

@@ -8,8 +8,11 @@ import io.meridian.engine.apply.DatabaseCursor;
 import io.meridian.engine.family.hash.HashValue;
 import io.meridian.engine.family.json.document.JsonValue;
 import io.meridian.engine.family.json.document.RdbJson;
+import io.meridian.engine.family.list.ListValue;
+import io.meridian.engine.family.set.SetValue;
 import io.meridian.engine.family.stream.RdbStream;
 import io.meridian.engine.family.stream.StreamValue;
+import io.meridian.engine.family.zset.SortedSetValue;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.option.ExpiryOption;
 import io.meridian.engine.ordered.HiddenKeyspace;
@@ -21,6 +24,7 @@ import io.meridian.engine.value.Value;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * Writes a database as an RDB file, except for the header and the checksum. The header names the lowest RDB version
@@ -46,8 +50,17 @@ public final class RdbExport {
     static final String UNSPLIT_FIELD = "meridian-unsplit";
 
     /**
-     * The limit of the commands that load a backup: a string of the maximum size with the longest key. No element of a
-     * collection may be larger. It decides how many commands a backup has, which must not change while a restore is under way.
+     * The name of the auxiliary field that precedes a collection with an element above {@link #LONG_ELEMENT_BYTES}. From
+     * feature level 5 it is loaded as {@link ValueParts}. Redis and earlier levels ignore the field.
+     */
+    static final String LONG_ELEMENT_FIELD = "meridian-long-element";
+
+    /** A longer element is not loaded by a command of its own, because that is copied several times on its way. */
+    static final int LONG_ELEMENT_BYTES = 4 << 20;
+
+    /**
+     * The limit of the commands that load a backup: a string of the maximum size with the longest key. It decides how
+     * many commands a backup has, which must not change while a restore is under way.
      */
     public static final int BACKUP_COMMAND_BYTES_MAX = 66 << 20;
 
@@ -157,9 +170,11 @@ public final class RdbExport {
             out.u8(RdbFile.SELECT);
             rdb.number(number);
         }
-        if (isBackup && value instanceof HashValue hash && hasEntryAboveLimit(key, hash, times)) {
+        long elementBytes = value.memoryBytes() > LONG_ELEMENT_BYTES ? longestElementOf(value, times) : 0;
+        if (elementBytes > LONG_ELEMENT_BYTES) {
+            boolean exceedsCommand = elementBytes > BACKUP_COMMAND_BYTES_MAX - RdbImport.LINE_BYTES - key.length();
             out.u8(RdbFile.AUX);
-            rdb.string(Bytes.of(UNSPLIT_FIELD));
+            rdb.string(Bytes.of(isBackup && exceedsCommand ? UNSPLIT_FIELD : LONG_ELEMENT_FIELD));
             rdb.string(Bytes.EMPTY);
         }
         if (expiryMillis != KeyspaceView.NEVER) {
@@ -177,15 +192,28 @@ public final class RdbExport {
         keys++;
     }
 
-    /** Only a hash's elements can exceed the limit, because they have two strings. */
-    private static boolean hasEntryAboveLimit(Bytes key, HashValue hash, KeyspaceView times) {
-        int bytesMax = BACKUP_COMMAND_BYTES_MAX - RdbImport.LINE_BYTES - key.length();
-        boolean[] isFound = {false};
-        if (hash.memoryBytes() > bytesMax) {
-            hash.visibleIn(times)
-                    .forEach((field, content) -> isFound[0] |= field.length() + content.length() > bytesMax);
+    /** The length of a collection's longest element, or of a field with its value; 0 for other types. */
+    private static long longestElementOf(Value value, KeyspaceView times) {
+        long[] longest = {0};
+        LongConsumer visit = bytes -> longest[0] = Math.max(longest[0], bytes);
+        switch (value) {
+            case ListValue list ->
+                list.forEach(0, list.size(), element -> {
+                    visit.accept(element.length());
+                    return true;
+                });
+            case SetValue set -> set.forEach(member -> visit.accept(member.length()));
+            case SortedSetValue set ->
+                set.visit(0, true, (member, _) -> {
+                    visit.accept(member.length());
+                    return true;
+                });
+            case HashValue hash ->
+                hash.visibleIn(times)
+                        .forEach((field, content) -> visit.accept((long) field.length() + content.length()));
+            default -> {}
         }
-        return isFound[0];
+        return longest[0];
     }
 
     private void flush(ByteWriter full) {

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts an RDB file into the commands that load its keys and functions into a database. Holds at most one value in
  * memory. Most values become a RESTORE; large collections become many commands that each add some elements. Any
- * other large value is sent as {@link ValueParts}.
+ * other large value, and a collection that is marked as having a long element, is sent as {@link ValueParts}.
  */
 public final class RdbImport {
     private static final Pattern HEADER = Pattern.compile("REDIS(00(?:0[1-9]|1[0-4]))|VALKEY080");
@@ -130,7 +130,8 @@ public final class RdbImport {
 
     /**
      * Creates the import of a database's backup, whose commands depend only on the file and on the check's feature
-     * level. From level 5 only a single element makes a command larger than about a MiB.
+     * level. From level 5 a command has a few MiB at most, unless it is a function library, or an element in a backup
+     * of 0.4.0 or earlier.
      *
      * @param guard receives the size of a command before it is buffered, and may abort by throwing
      */
@@ -235,7 +236,9 @@ public final class RdbImport {
             return;
         }
         Bytes value = in.string().orElse(Bytes.EMPTY);
-        isUnsplit |= name.equals(Bytes.of(RdbExport.UNSPLIT_FIELD)) && !isValkey;
+        isUnsplit |= !isValkey
+                && (name.equals(Bytes.of(RdbExport.UNSPLIT_FIELD))
+                        || (name.equals(Bytes.of(RdbExport.LONG_ELEMENT_FIELD)) && check.takesValueParts()));
         if (name.isWord("REPL-STREAM-DB")) {
             streamDatabase = Math.clamp(Numbers.asLong(value).orElse(0), 0, Integer.MAX_VALUE);
         }
@@ -245,8 +248,9 @@ public final class RdbImport {
     private void readHidden() throws IOException {
         Bytes name = Bytes.of("(a part of the queue or the topics)");
         long length = in.count();
-        boolean fits = length <= lineBytesMax - LINE_BYTES;
-        int stepBytes = Math.min(HIDDEN_PART_BYTES, lineBytesMax / 2);
+        boolean isBounded = check.takesValueParts();
+        int stepBytes = Math.min(isBounded ? RdbExport.LONG_ELEMENT_BYTES : HIDDEN_PART_BYTES, lineBytesMax / 2);
+        boolean fits = length <= (isBounded ? stepBytes : lineBytesMax - LINE_BYTES);
         Bytes first = readRaw(fits ? length : stepBytes);
         long left = length - first.length();
         ByteReader head = new ByteReader(first);
@@ -339,6 +343,7 @@ public final class RdbImport {
         private boolean isEmpty;
         private boolean hasRawParts;
         private ValueParts.@Nullable Writer compressed;
+        private ValueCheck.@Nullable Parts checked;
         private @Nullable CollectionSplitter parts;
 
         Key(RdbType type, Bytes key, String problem) {
@@ -404,22 +409,31 @@ public final class RdbImport {
             } else if (type == RdbType.STRING && in.decompressedBytes() > StringValue.BYTES_MAX + LINE_BYTES) {
                 skip("it exceeds the string limit of 64 MiB");
             }
-            // A value in parts is never in memory here, so only the group can decode it.
-            if (problem.isEmpty() && fits) {
-                check.error(in.captured().toBytes()).ifPresent(this::skip);
-            }
+            Bytes payload = !problem.isEmpty() ? Bytes.EMPTY : fits ? sealWhole() : finishRawParts();
             if (problem.isEmpty()) {
-                if (fits) {
-                    Payload.seal(in.captured(), PAYLOAD_VERSION);
-                } else {
-                    addRawParts(in.captured().toBytes());
-                }
-                Bytes payload = fits ? in.captured().toBytes() : compressed == null ? Bytes.EMPTY : compressed.finish();
                 Bytes expiry = Numbers.format(expiryMillis == NO_EXPIRY ? 0 : expiryMillis);
                 receiver.line((int) number, List.of(RESTORE, key, expiry, payload, REPLACE, ABSTTL));
             } else if (hasRawParts) {
                 remove();
             }
+        }
+
+        /** Checks the captured value, and returns the payload of its RESTORE. */
+        private Bytes sealWhole() {
+            check.error(in.captured().toBytes()).ifPresent(this::skip);
+            Payload.seal(in.captured(), PAYLOAD_VERSION);
+            return in.captured().toBytes();
+        }
+
+        /** The same for a value in parts. Below feature level 5 only the group can decode it. */
+        private Bytes finishRawParts() {
+            addRawParts(in.captured().toBytes());
+            if (compressed == null || checked == null) {
+                return Bytes.EMPTY;
+            }
+            Bytes payload = compressed.finish();
+            checked.error(payload).ifPresent(this::skip);
+            return payload;
         }
 
         private void addRawParts(Bytes encoded) {
@@ -428,7 +442,10 @@ public final class RdbImport {
             }
             if (!hasRawParts) {
                 hasRawParts = true;
-                compressed = check.takesValueParts() ? new ValueParts.Writer(partBytes, this::push) : null;
+                if (check.takesValueParts()) {
+                    compressed = new ValueParts.Writer(partBytes, this::push);
+                    checked = check.new Parts();
+                }
                 remove();
             }
             if (compressed != null) {
@@ -442,6 +459,9 @@ public final class RdbImport {
         }
 
         private void push(Bytes part) {
+            if (checked != null) {
+                checked.add(part);
+            }
             receiver.line((int) number, List.of(RPUSH, key, part));
         }
 

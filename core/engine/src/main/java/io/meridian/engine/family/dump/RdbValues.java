@@ -277,8 +277,12 @@ public final class RdbValues {
 
     private static HashValue hash(RdbReader in, Iterator<Bytes> fieldsAndValues, long seed) {
         HashValue hash = new HashValue(seed);
-        Iterator<Bytes> items = in.counted(fieldsAndValues, hash::memoryBytes);
+        // A load counts a field and its value as one element, because both are held until they are copied.
+        Iterator<Bytes> items = in.isLoad() ? fieldsAndValues : in.counted(fieldsAndValues, hash::memoryBytes);
         while (items.hasNext()) {
+            if (in.isLoad()) {
+                in.grows(hash::memoryBytes);
+            }
             Bytes field = items.next();
             check(hash.set(field, items.next()));
         }

@@ -279,12 +279,12 @@ public final class RestoreCommands {
                 return reply(now);
             }
             Execution.Importing importing = target.apply(execution);
-            boolean takesParts = execution.keys().featureLevel() >= FeatureLevels.LEVEL_4;
+            int level = execution.keys().featureLevel();
             Reply applied = ImportCommands.replay(
                     execution,
                     batch,
-                    (number, line) -> number == MORE_NUMBER && line.count() == 2 && takesParts
-                            ? importing.restoreHidden(keys -> extend(keys, line.bytesAt(0), line.bytesAt(1)))
+                    (number, line) -> number == MORE_NUMBER && line.count() == 2 && level >= FeatureLevels.LEVEL_4
+                            ? importing.restoreHidden(keys -> extend(keys, line.bytesAt(0), line.bytesAt(1), level))
                             : replay(importing, number, line));
             return applied instanceof Reply.Int(long count)
                     ? put(execution.keys(), now.at(stage, before + count))
@@ -307,10 +307,13 @@ public final class RestoreCommands {
                 : importing.replay(number, line);
     }
 
-    private static Reply extend(HiddenKeyspace keys, Bytes key, Bytes part) {
+    private static Reply extend(HiddenKeyspace keys, Bytes key, Bytes part, int level) {
         Bytes start = Objects.requireNonNullElse(keys.get(key), Bytes.EMPTY);
         int length = Math.addExact(start.length(), part.length());
-        keys.reserve(length);
+        // From level 5 a value in parts needs no more free memory than one that arrives whole.
+        if (level < FeatureLevels.LEVEL_5) {
+            keys.reserve(length);
+        }
         byte[] joined = new byte[length];
         start.copyTo(joined, 0);
         part.copyTo(joined, start.length());

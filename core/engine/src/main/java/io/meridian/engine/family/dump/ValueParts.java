@@ -12,6 +12,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.codec.ZlibChunks;
 import io.meridian.engine.family.list.ListValue;
 import io.meridian.engine.keyspace.Keyspace;
+import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.rdb.RdbReader;
 import io.meridian.engine.value.StringValue;
 import io.meridian.engine.value.Value;
@@ -93,7 +94,7 @@ public final class ValueParts {
     }
 
     /** About the most heap that an imported command decodes from parts; 0 unless it is such a RESTORE. */
-    static long decodedBytes(Args line) {
+    public static long decodedBytes(Args line) {
         return line.count() > 3 && line.isWord(0, "RESTORE") ? MEMORY_PER_BYTE * lengthIn(line.bytesAt(3)) : 0;
     }
 
@@ -108,13 +109,22 @@ public final class ValueParts {
                 throw new CommandException(TOO_LARGE);
             }
         };
-        LoadGuard guard = new LoadGuard(length, memory);
         // The copy shares the parts. The original is emptied, so that no stale reference to it retains them.
-        Reader parts = new Reader(list.frozen(), guard);
+        ListValue parts = list.frozen();
         list.trim(0, 0);
         keys.changed(key);
-        Value value = RdbValues.read(new RdbReader(new ByteReader(Bytes.EMPTY, parts::next), guard), keys, seed);
+        Value value = decode(parts, new LoadGuard(length, LoadGuard.UNCOUNTED_BYTES, memory), keys, seed);
         memory.accept(value.memoryBytes());
+        return value;
+    }
+
+    /** Decodes the parts, and removes each from the list as it reads it. */
+    static Value decode(ListValue parts, LoadGuard guard, KeyspaceView keys, long seed) {
+        Reader reader = new Reader(parts, guard);
+        Value value = RdbValues.read(new RdbReader(new ByteReader(Bytes.EMPTY, reader::next), guard), keys, seed);
+        if (value instanceof StringValue string) {
+            StringValue.checkLength(string.peek().length());
+        }
         return value;
     }
 

@@ -184,7 +184,7 @@ final class FullDatabase {
     }
 
     private ValueCheck valueCheck() {
-        return new ValueCheck(FeatureLevels.KNOWN.highest(), limitBytes / 16, true);
+        return new ValueCheck(FeatureLevels.KNOWN.highest(), () -> limitBytes / 16, true);
     }
 
     /** Sends each command in a batch of its own. */

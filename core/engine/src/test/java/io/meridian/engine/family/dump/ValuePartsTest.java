@@ -17,6 +17,8 @@ import io.meridian.engine.rdb.RdbWriter;
 import io.meridian.engine.testing.RedisCli;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -149,6 +151,86 @@ class ValuePartsTest {
 
             redis.run("EXISTS key").is(0);
         }
+    }
+
+    /** Pushes an encoding with runs of zeros, whose lengths are the integers among its pieces, and never holds it. */
+    private List<Bytes> pushPieces(Object... pieces) {
+        List<List<Bytes>> lines = new ArrayList<>();
+        ValueParts.Writer parts = new ValueParts.Writer(MIB, part -> lines.add(push(part)));
+        Bytes zeros = Bytes.of(new byte[MIB]);
+        for (Object piece : pieces) {
+            if (piece instanceof Integer mebibytes) {
+                parts.add(encoded(rdb -> rdb.number((long) mebibytes * MIB)));
+                IntStream.range(0, mebibytes).forEach(_ -> parts.add(zeros));
+            } else {
+                parts.add((Bytes) piece);
+            }
+        }
+        List<Bytes> last = restore(parts.finish());
+        assertThat(load(lines)).isEqualTo(Reply.Int.of(lines.size()));
+        return last;
+    }
+
+    private static Bytes encoded(Consumer<RdbWriter> content) {
+        ByteWriter out = new ByteWriter(64);
+        content.accept(new RdbWriter(out));
+        return out.toBytes();
+    }
+
+    private static Bytes startOf(RdbType type, long count) {
+        return encoded(rdb -> {
+            rdb.type(type);
+            rdb.number(count);
+        });
+    }
+
+    /** The hash would fit, but both strings are joined before either is copied into it. */
+    @Test
+    void theLongStringsOfOneElementCountTwice() {
+        List<Bytes> last = pushPieces(startOf(RdbType.HASH, 1), 40, 40);
+        redis.precedeWrites(new Section.Budget(40 * MIB));
+
+        assertThat(load(List.of(last))).isEqualTo(ValueParts.TOO_LARGE);
+    }
+
+    @Test
+    void theLongStringsOfDifferentElementsCountOnce() {
+        List<Bytes> last = pushPieces(startOf(RdbType.LIST, 2), 40, 40);
+        redis.precedeWrites(new Section.Budget(40 * MIB));
+
+        assertThat(load(List.of(last))).isInstanceOf(Reply.Int.class);
+    }
+
+    /** The list is malformed at its end, so only a refusal before that has this reply. */
+    @Test
+    void compressedAndPlainStringsCountTogether() {
+        int repeats = 2 * MIB / 264;
+        Bytes lzf = encoded(rdb -> {
+            rdb.raw(Bytes.of(new byte[] {(byte) 0xC3}));
+            rdb.number(2 + 3L * repeats);
+            rdb.number(1 + 264L * repeats);
+            rdb.raw(Bytes.of(new byte[] {0, 'h'}));
+            IntStream.range(0, repeats).forEach(_ -> rdb.raw(Bytes.of(new byte[] {(byte) 0xE0, (byte) 0xFF, 0})));
+        });
+        List<Bytes> last = pushPieces(startOf(RdbType.LIST, 5), lzf, 2, lzf, 2);
+        redis.precedeWrites(new Section.Budget(2 * MIB));
+
+        assertThat(load(List.of(last))).isEqualTo(ValueParts.TOO_LARGE);
+    }
+
+    @Test
+    void aStringLongerThanAnyArrayIsRefused() {
+        var _ = pushPieces(startOf(RdbType.STRING, Integer.MAX_VALUE), Bytes.of("x"));
+
+        assertThat(load(List.of(restore(Bytes.of("parts:9999999999"))))).isEqualTo(new Reply.Failure(BAD_FORMAT));
+    }
+
+    @Test
+    void aLongStringOfADocumentMayTakeAllFreeMemory() {
+        List<Bytes> last = pushParts(documentOf("[\"" + "x".repeat(7 * MIB) + "\"]"));
+        redis.precedeWrites(new Section.Budget(4 * MIB));
+
+        assertThat(load(List.of(last))).isInstanceOf(Reply.Int.class);
     }
 
     @Test

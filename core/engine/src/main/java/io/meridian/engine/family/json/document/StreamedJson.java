@@ -22,7 +22,7 @@ import java.util.Iterator;
 final class StreamedJson {
     private static final int END = -1;
 
-    /** A scalar exists as text, in the parser, and in the builder. */
+    /** Before it is part of the document, a scalar exists as text, in the parser, and in the builder. */
     private static final int SCALAR_COPIES = 3;
 
     /** How much input is read between two reports of the document's size. */
@@ -85,6 +85,7 @@ final class StreamedJson {
         check(in.number() == RdbJson.STRING);
         Bytes string = in.string();
         check(Utf8.isValid(string));
+        in.copies(string.length());
         return string;
     }
 
@@ -182,7 +183,8 @@ final class StreamedJson {
                     + open.stream()
                             .mapToLong(JsonBuilder.Container::memoryBytes)
                             .sum()
-                    + (long) SCALAR_COPIES * scalar.length());
+                    + scalar.length());
+            in.copies((long) SCALAR_COPIES * scalar.length());
         }
     }
 }
