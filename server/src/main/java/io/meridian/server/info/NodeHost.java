@@ -73,6 +73,7 @@ public final class NodeHost implements Host {
                         groups,
                         tenant,
                         this::layoutOf,
+                        () -> router.get().views(),
                         caller -> router.get().subscriptionStats(caller)),
                 store.clock());
         this.region =

@@ -5,6 +5,7 @@ import io.meridian.engine.Casing;
 import io.meridian.engine.RedisVersion;
 import io.meridian.engine.command.DatabaseCounts;
 import io.meridian.engine.command.Session;
+import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.placement.Layout;
 import io.meridian.router.SubscriptionStats;
 import io.meridian.server.config.NodeConfig;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Assembles INFO from its sections. */
@@ -70,6 +72,7 @@ final class NodeReport {
             GroupsReport groups,
             TenantReport tenant,
             Function<Session, Layout> layouts,
+            Supplier<List<GroupView>> views,
             Function<Session, SubscriptionStats> listeners) {}
 
     NodeReport(NodeConfig config, Sources from, NodeClock clock) {
@@ -194,8 +197,13 @@ final class NodeReport {
         lines.add("region:" + config.region());
         lines.add("node:" + config.node());
         if (caller.login().isAuthenticated()) {
-            lines.add("database_groups:"
-                    + String.join(",", from.layouts().apply(caller).groups()));
+            Layout layout = from.layouts().apply(caller);
+            lines.add("database_groups:" + String.join(",", layout.groups()));
+            // Also known without a replica, unlike the lines of the groups.
+            from.views().get().stream()
+                    .filter(view -> view.group().equals(layout.main()) && view.featureLevel() > 0)
+                    .findFirst()
+                    .ifPresent(view -> lines.add("database_level:" + view.featureLevel()));
         }
         lines.addAll(from.groups().lines(isShownGroup));
         return lines;

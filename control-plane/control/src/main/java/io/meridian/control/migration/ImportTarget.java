@@ -9,6 +9,7 @@ import io.meridian.engine.Numbers;
 import io.meridian.engine.Reply;
 import io.meridian.engine.family.dump.ImportBatch;
 import io.meridian.engine.family.dump.ImportCommands;
+import io.meridian.engine.family.dump.ValueParts;
 import io.meridian.engine.family.stream.ProducerCommands;
 import io.meridian.time.NodeClock;
 import java.io.IOException;
@@ -51,9 +52,12 @@ final class ImportTarget implements AutoCloseable {
     /** The length of FUNCTION DUMP without any library: a version and a checksum. */
     private static final int NO_LIBRARIES_BYTES = 10;
 
-    /** Matches, in INFO's Meridian section, the database's group and then that group's status line. */
+    /** The group replies to the last command of a value in parts once it has decoded it, at this rate or faster. */
+    private static final long DECODED_BYTES_PER_SECOND = 1 << 20;
+
+    /** Matches the level in INFO's Meridian section; up to 0.4.0, the database's group and then its status line. */
     private static final Pattern GROUP_LEVEL =
-            Pattern.compile("(?s)database_groups:(\\S+)\\s.*?:name=\\1,\\S*?level=([0-9]{1,9})");
+            Pattern.compile("(?s)database_groups:(\\S+)\\s+(?:database_level:|.*?:name=\\1,\\S*?level=)([0-9]{1,9})");
 
     private final NodeClock clock;
     private final List<RedisAddress> nodes;
@@ -75,7 +79,7 @@ final class ImportTarget implements AutoCloseable {
 
     /**
      * @param nodes tried in turn when one fails
-     * @param timeout how long one command is retried
+     * @param timeout how long one command is retried, beyond the time that a large value may take to decode
      * @param waits receives the reason for each retry
      */
     ImportTarget(List<RedisAddress> nodes, Duration timeout, Consumer<String> waits, NodeClock clock) {
@@ -124,7 +128,10 @@ final class ImportTarget implements AutoCloseable {
         }
     }
 
-    /** The feature level of the database's group; the highest known level if the node has no replica of it. */
+    /**
+     * The feature level of the database's group. It is level 4 if INFO does not say, as on a node of 0.4.0 that has no
+     * replica of the group; later levels accept the commands of level 4 too.
+     */
     int groupLevel() {
         if (call(RedisLink.args("INFO", "meridian")) instanceof Reply.Bulk(Bytes text)) {
             Matcher level = GROUP_LEVEL.matcher(text.toString());
@@ -132,7 +139,7 @@ final class ImportTarget implements AutoCloseable {
                 return Math.min(Integer.parseInt(level.group(2)), FeatureLevels.KNOWN.highest());
             }
         }
-        return FeatureLevels.KNOWN.highest();
+        return FeatureLevels.LEVEL_4;
     }
 
     /** The database's functions as returned by FUNCTION DUMP; empty if the user may not read them. */
@@ -239,7 +246,8 @@ final class ImportTarget implements AutoCloseable {
         sentNanos = clock.nanos();
         List<Bytes> command = new ArrayList<>(RedisLink.args("MERIDIAN", "IMPORT", id, Long.toString(applied)));
         command.add(some);
-        return checkForLoss(call(command));
+        long decodedBytes = some.isEmpty() ? 0 : ValueParts.decodedBytes(ImportBatch.firstOf(some));
+        return checkForLoss(call(command, timeout.plusSeconds(decodedBytes / DECODED_BYTES_PER_SECOND)));
     }
 
     /** Checks a reply, which should be the applied count, for signs that acknowledged commands were lost. */
@@ -288,9 +296,13 @@ final class ImportTarget implements AutoCloseable {
         }
     }
 
-    /** Retries a command until it gets a reply that is not a transient error. */
     private Reply call(List<Bytes> command) {
-        long deadlineNanos = clock.nanos() + timeout.toNanos();
+        return call(command, timeout);
+    }
+
+    /** Retries a command until it gets a reply that is not a transient error. */
+    private Reply call(List<Bytes> command, Duration patience) {
+        long deadlineNanos = clock.nanos() + patience.toNanos();
         while (true) {
             String problem;
             try {
@@ -304,7 +316,7 @@ final class ImportTarget implements AutoCloseable {
             }
             if (clock.nanos() - deadlineNanos > 0) {
                 throw ImportException.unavailable(
-                        "the cluster has accepted nothing for " + timeout.toSeconds() + " s: " + problem);
+                        "the cluster has accepted nothing for " + patience.toSeconds() + " s: " + problem);
             }
             waits.accept("waiting for the cluster: " + problem);
             close();
