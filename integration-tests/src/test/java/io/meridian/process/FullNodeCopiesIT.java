@@ -7,8 +7,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.meridian.cluster.Client;
 import io.meridian.cluster.ManagementClient;
+import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.engine.rdb.Payload;
+import io.meridian.engine.rdb.RdbType;
+import io.meridian.engine.rdb.RdbWriter;
 import io.meridian.engine.testing.ValueShape;
 import io.meridian.server.CommandLines;
 import io.meridian.testkit.Await;
@@ -24,11 +28,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A node whose heap cannot hold its largest key twice backs it up, restores, exports and imports it.
@@ -50,6 +56,11 @@ final class FullNodeCopiesIT {
     /** Of the default limit of 153 MiB, of which a database that shares its node gets eight ninths. */
     private static final long LARGE_BYTES = 125 << 20;
 
+    /** With {@code -Dshapes=.*}, all shapes run. */
+    private static final String SHAPES =
+            System.getProperty("shapes", "STRING|STREAM_WITH_PENDING_ENTRIES|DOCUMENT_OF_DOUBLES|VECTOR_INDEX");
+
+    private static final int LZF_REPEAT_BYTES = 264;
     private static final Duration PATIENCE = Duration.ofMinutes(4);
     private static final String REDIS = "/v2/redis/";
 
@@ -69,7 +80,7 @@ final class FullNodeCopiesIT {
         Path config = Files.writeString(folder.resolve("node.yaml"), settings);
         node = ServerProcess.start(
                 List.of(SourceTree.LAUNCHER.toString(), "server", "--config", config.toString()),
-                Map.of("MERIDIAN_JAVA_OPTS", "-Xmx" + HEAP_MIB + "m -XX:TieredStopAtLevel=1"));
+                Map.of("MERIDIAN_JAVA_OPTS", "-Xmx" + HEAP_MIB + "m"));
         var _ = node.awaitLine(line -> line.contains(" has started"));
         owner = new ManagementClient("http://127.0.0.1:" + port("console"), Map.of()).as("alice", "alice-key");
     }
@@ -79,11 +90,57 @@ final class FullNodeCopiesIT {
         node.close();
     }
 
+    static Stream<ValueShape> shapes() {
+        return Arrays.stream(ValueShape.values()).filter(shape -> shape.name().matches(SHAPES));
+    }
+
     @ParameterizedTest
-    @EnumSource(names = {"VECTOR_INDEX", "DOCUMENT_OF_DOUBLES"})
+    @MethodSource("shapes")
     void aKeyNearTheLimitIsRestoredOverItselfAndImported(ValueShape shape) throws IOException {
-        database = owner.create("full", ",'limits':{'cold_values':0,'memory_bytes':" + (136 << 20) + "}");
+        createFullDatabase();
         fill(shape, "large", LARGE_BYTES);
+
+        isRestoredOverItselfAndImported();
+    }
+
+    /** The field is five times what a request may have, and what the heap could pass through the log at once. */
+    @Test
+    void aHashWithALongFieldIsRestoredOverItselfAndImported() throws IOException {
+        createFullDatabase();
+        try (Client client = client()) {
+            assertThat(client.connection().send(List.of(longFieldLine(50 << 20))))
+                    .map(Client::text)
+                    .containsExactly("OK");
+            assertThat(client.run("HSET large last 2")).isEqualTo("1");
+        }
+
+        isRestoredOverItselfAndImported();
+    }
+
+    /** Restores a hash from a short payload, with one field that is a run of about this many bytes. */
+    private static List<Bytes> longFieldLine(int bytes) {
+        int repeats = bytes / LZF_REPEAT_BYTES;
+        ByteWriter out = new ByteWriter(64);
+        RdbWriter rdb = new RdbWriter(out);
+        rdb.type(RdbType.HASH);
+        rdb.number(1);
+        rdb.string(Bytes.of("long"));
+        out.u8(0xC3);
+        rdb.number(2 + 3L * repeats);
+        rdb.number(1 + (long) repeats * LZF_REPEAT_BYTES);
+        rdb.raw(Bytes.of(new byte[] {0, 'h'}));
+        for (int i = 0; i < repeats; i++) {
+            rdb.raw(Bytes.of(new byte[] {(byte) 0xE0, (byte) 0xFF, 0}));
+        }
+        Payload.seal(out, 12);
+        return List.of(Bytes.of("RESTORE"), Bytes.of("large"), Bytes.of("0"), out.toBytes());
+    }
+
+    private void createFullDatabase() {
+        database = owner.create("full", ",'limits':{'cold_values':0,'memory_bytes':" + (136 << 20) + "}");
+    }
+
+    private void isRestoredOverItselfAndImported() throws IOException {
         Path before = export("before");
 
         restore(backUp());
