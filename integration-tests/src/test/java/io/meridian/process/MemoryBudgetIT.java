@@ -124,6 +124,12 @@ final class MemoryBudgetIT {
             assertThat(node.log()).doesNotContain("OutOfMemoryError");
             assertThat(metric(node, "meridian_memory_budget_refusals_total")).isPositive();
             closeIdle();
+            for (String database : NOISY) {
+                // An open index holds memory of the budget.
+                try (Client client = client(node, database)) {
+                    assertThat(client.run("FT.DROPINDEX i")).isEqualTo("OK");
+                }
+            }
             Await.until("the budget to be released", () -> metric(node, "meridian_memory_budget_used_bytes") == 0);
             try (Client client = client(node, NOISY.getFirst())) {
                 assertThat(client.run("GET read").length()).isEqualTo(LARGE.length());
