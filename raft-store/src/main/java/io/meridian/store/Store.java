@@ -674,9 +674,9 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Checks the replicas that peers could not rebuild, and transfers leadership away; blocks for a few seconds at most.
-     * Call it while other nodes can still reach this one; otherwise the transfer may fail, and they notice only that
-     * the leader is gone.
+     * Checks the replicas that peers could not rebuild, and transfers leadership away; blocks for a few seconds at
+     * most. Call it while other nodes can still reach this one; otherwise the transfer may fail, and they notice only
+     * that the leader is gone.
      */
     public void prepareShutdown() {
         forAllReplicas(replica -> {

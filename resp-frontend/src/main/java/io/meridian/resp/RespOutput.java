@@ -47,8 +47,8 @@ final class RespOutput {
 
     /**
      * Limit (resp): Unread replies above {UNCOUNTED_BYTES_MAX}, or above {SMALL_REPLY_BYTES_MAX} behind that much, per
-     * node | The node's memory budget. A string counts once for all clients of an event loop | A read gets {@code BUSY}.
-     * A write gets {@code UNKNOWN applied, but …} once nearly all of the budget is in use
+     * node | The node's memory budget. A string counts once for all clients of an event loop | A read gets
+     * {@code BUSY}. A write gets {@code UNKNOWN applied, but …} once nearly all of the budget is in use
      */
     private static final int UNCOUNTED_BYTES_MAX = 64 * 1024;
 

@@ -52,7 +52,9 @@ public final class Casing {
         return converted.toString();
     }
 
-    /** Sigma is the only letter whose lower case depends on its neighbours: it is final as a word's last cased letter. */
+    /**
+     * Sigma is the only letter whose lower case depends on its neighbours: it is final as a word's last cased letter.
+     */
     private static String withSmallSigmas(String text) {
         char[] letters = text.replace(SIGMA, SMALL_SIGMA).toCharArray();
         BreakIterator words = BreakIterator.getWordInstance(Locale.ROOT);

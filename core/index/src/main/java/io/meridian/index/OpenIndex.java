@@ -64,7 +64,9 @@ final class OpenIndex {
 
     private static final int LINE_COPIES = 2;
 
-    /** The heap of an open segment, and of each of its fields; a tag field with its column was measured at 550 bytes. */
+    /**
+     * The heap of an open segment, and of each of its fields; a tag field with its column was measured at 550 bytes.
+     */
     private static final int SEGMENT_BYTES = 8 << 10;
 
     private static final int SEGMENT_FIELD_BYTES = 700;

@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A read that cannot be answered immediately. It waits until the local replica is fresh enough, or goes to the leader.
  *
- * <p>It is retried until its deadline, which is safe because reads have no effects. The exception is a read that advances a cursor, which is sent to a node only once. Confined to the event loop.
+ * <p>It is retried until its deadline, which is safe because reads have no effects. The exception is a read that
+ * advances a cursor, which is sent to a node only once. Confined to the event loop.
  */
 final class PendingRead {
     /** The placeholder answer after {@link #cancel()}, so that late replies are ignored. */

@@ -43,8 +43,9 @@ class LongReadTest {
 
     /**
      * Adds test commands. {@code LOOK} is expensive, blocks until another client is answered, and returns its thread.
-     * {@code LOOKLATER} does that without the lock. {@code LOOKED} counts the finished LOOKs and the started LOOKLATERs. {@code EXHAUST} runs out of memory. {@code GLANCE} returns its thread,
-     * and costs so much that one counts as short and two do not.
+     * {@code LOOKLATER} does that without the lock. {@code LOOKED} counts the finished LOOKs and the started
+     * LOOKLATERs. {@code EXHAUST} runs out of memory. {@code GLANCE} returns its thread, and costs so much that one
+     * counts as short and two do not.
      */
     private CommandTable commands() {
         List<Command> rows = new ArrayList<>(AllCommands.TABLE.commands());

@@ -353,8 +353,8 @@ public final class ColdFolder {
      * The files whose live records should be copied to a new one: suspects, those that are half garbage, and small
      * ones. Nothing more is appended to them.
      *
-     * <p>Only a file that is copied completely frees space, so the emptiest go first. On a low disk an eighth of garbage
-     * is enough, in a file of any size.
+     * <p>Only a file that is copied completely frees space, so the emptiest go first. On a low disk an eighth of
+     * garbage is enough, in a file of any size.
      */
     Set<Long> chooseToCompact(Map<Long, Long> liveBytes, CompactionRoom room) {
         record Used(File file, long bytes, long liveBytes, boolean isSuspect) {}

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * Second copies of the cold values that entries have read since the last snapshot. A group's only replica keeps them,
  * because a restart must replay acknowledged writes even if a cold file has been damaged since. Thread-safe.
  *
- * <p>The files have the blocks of a {@link ColdFile}, each with a {@link ValueVersion} and its value. They are read only
- * after such damage, and are not synced.
+ * <p>The files have the blocks of a {@link ColdFile}, each with a {@link ValueVersion} and its value. They are read
+ * only after such damage, and are not synced.
  */
 public final class ReplayCopies {
     private static final String PREFIX = "copies-";

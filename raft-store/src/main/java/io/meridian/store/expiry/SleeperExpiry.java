@@ -18,8 +18,9 @@ import java.util.concurrent.TimeUnit;
  * Decides when a sleeping database wakes so that its expired keys are removed. Thread-safe.
  *
  * <p>Reads hide such keys anyway, so {@link ActiveExpiry} visits only what is resident on the leader. The leader wakes
- * a database an hour after its first key has expired. It does so at once if any replica has it in memory, or if the disk is full
- * and many of its keys have expired, and a replica wakes it if its clients listen to the database's changes.
+ * a database an hour after its first key has expired. It does so at once if any replica has it in memory, or if the
+ * disk is full and many of its keys have expired, and a replica wakes it if its clients listen to the database's
+ * changes.
  */
 public final class SleeperExpiry {
     private static final long VISIT_MILLIS = TimeUnit.HOURS.toMillis(1);

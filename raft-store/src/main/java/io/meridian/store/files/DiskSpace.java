@@ -160,8 +160,8 @@ public final class DiskSpace {
     }
 
     /**
-     * How much a compaction may copy, as of the last refresh. It may use the space for work that frees space, but leaves
-     * enough for removals, and for the snapshot after which the old files are deleted.
+     * How much a compaction may copy, as of the last refresh. It may use the space for work that frees space, but
+     * leaves enough for removals, and for the snapshot after which the old files are deleted.
      */
     public long roomToCompact(long nextSnapshotBytes) {
         return freeBytes - Math.clamp(freeBytesMin / 8 * 3 + nextSnapshotBytes, freeBytesMin / 2, freeBytesMin);

@@ -14,8 +14,8 @@ import java.util.zip.CRC32C;
  * Unlike a replica's other small files it is written through {@link LogDisk}, so that tests can simulate power loss.
  *
  * <p>Layout: a CRC32C of the rest, the format and the number of segments (four bytes each); the first index and three
- * numbers per segment (eight bytes each); in format 2, the number of amendments, and each after its index; then zeros to
- * the end of a block.
+ * numbers per segment (eight bytes each); in format 2, the number of amendments, and each after its index; then zeros
+ * to the end of a block.
  *
  * @param firstIndex the index of the log's first entry, or of the next one if it is empty; the first segment may
  *     start earlier

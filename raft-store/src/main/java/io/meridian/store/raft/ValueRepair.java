@@ -26,7 +26,9 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Fetches single values from a group's other replicas in place of damaged cold values, and logs those that none has. */
+/**
+ * Fetches single values from a group's other replicas in place of damaged cold values, and logs those that none has.
+ */
 public record ValueRepair(StoreContext context, RaftMember raft, Batcher batcher, SnapshotSchedule snapshots)
         implements ReplicaColdValues.Peers, UnreadableWrites.Log {
     private static final Logger LOG = LoggerFactory.getLogger(ValueRepair.class);

@@ -153,8 +153,8 @@ public final class UnreadableWrites {
 
     /**
      * Declares damaged values lost if the group's other replicas lack them too, because those could neither load a
-     * snapshot nor apply a write that needs one. A replica without peers keeps them for as long as it can: a restart, or
-     * a file that is put back, may still repair them. Blocks.
+     * snapshot nor apply a write that needs one. A replica without peers keeps them for as long as it can: a restart,
+     * or a file that is put back, may still repair them. Blocks.
      */
     void giveUpIfNeeded(List<ValueVersion> unreadable) {
         Log known = log;

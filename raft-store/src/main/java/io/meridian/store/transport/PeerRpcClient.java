@@ -218,9 +218,9 @@ final class PeerRpcClient implements RpcClient {
     /**
      * Whether a request has an uncommitted configuration without its receiver, which that entry's quorum does not need.
      *
-     * <p>JRaft lets no replica campaign outside its last configuration (unlike §4.2.2 of Ongaro's thesis). If the leader
-     * were lost after only the leaving voter got the entry, that voter would not campaign, and would refuse its vote to
-     * the shorter logs of the others, which still need it.
+     * <p>JRaft lets no replica campaign outside its last configuration (unlike §4.2.2 of Ongaro's thesis). If the
+     * leader were lost after only the leaving voter got the entry, that voter would not campaign, and would refuse its
+     * vote to the shorter logs of the others, which still need it.
      */
     private static boolean removesReceiver(AppendEntriesRequest request) {
         long committed = Math.max(0, request.getCommittedIndex() - request.getPrevLogIndex());

@@ -42,8 +42,8 @@ public final class GraphqlApi implements Dialect {
     private static final long CACHE_BYTES = 32L << 20;
     private static final int CACHE_HEAP_DIVISOR = 128;
     /**
-     * Limit (graphql): Cached documents | {CACHE_BYTES_PER_DATABASE} per database, and per node 1/{CACHE_HEAP_DIVISOR} of the heap, at most {CACHE_BYTES} | They
-     * are parsed again
+     * Limit (graphql): Cached documents | {CACHE_BYTES_PER_DATABASE} per database, and per node 1/{CACHE_HEAP_DIVISOR}
+     * of the heap, at most {CACHE_BYTES} | They are parsed again
      */
     private static final long CACHE_BYTES_PER_DATABASE = 2L << 20;
 

@@ -40,7 +40,8 @@ final class KeyCopier implements AutoCloseable {
     /**
      * @param featureLevel a level that the target group has reached
      * @param roundBytesMax the heap bytes of a round besides its largest key; a larger one fails the copy
-     * @param check called with each batch's heap size before it is sent, and with what it still needs between its chunks; may throw
+     * @param check called with each batch's heap size before it is sent, and with what it still needs between its
+     *     chunks; may throw
      *     {@link MoveException}
      */
     KeyCopier(

@@ -72,8 +72,8 @@ public sealed interface Section {
     record DiskFull() implements Section {}
 
     /**
-     * Fails the entry's commands that need this value, from one of its items on. A group's only replica appends it to an
-     * entry that it could not apply otherwise, before anyone has seen the entry. It follows all other sections.
+     * Fails the entry's commands that need this value, from one of its items on. A group's only replica appends it to
+     * an entry that it could not apply otherwise, before anyone has seen the entry. It follows all other sections.
      * Needs feature level 5.
      *
      * @param item counts the entry's commands and transactions from 1

@@ -154,7 +154,7 @@ public final class KeysSnapshot {
      * keys = database:varint number:u8 all:varint count:varint key*   all = keys of the numbered database
      * key  = 0 packed:bytes                                        see PackedString
      *      | 1 key:bytes expiry:i64 version:varint value           see ValueTypes
-     *      | 2 packed:bytes                                        see ColdStub; only linked or lost, and before all others
+     *      | 2 packed:bytes                                        see ColdStub; linked or lost, and before all others
      * </pre>
      */
     public void writeTaken(ByteWriter out) {

@@ -120,7 +120,9 @@ public interface KeyspaceView {
         return false;
     }
 
-    /** Leaves the rest of a query until the lock is released. The query returns the result, which is only a placeholder. */
+    /**
+     * Leaves the rest of a query until the lock is released. The query returns the result, which is only a placeholder.
+     */
     Reply defer(DeferredRead rest);
 
     /** Lets the query call {@link #defer}, which passes its argument to the receiver. */

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 public final class KeyChanges {
     /**
      * Limit (search): Changed keys that wait for one index | {PENDING_BYTES_MAX}, with {KEY_OVERHEAD_BYTES} of
-     * overhead per key, within its database's share of the node's budget for requests | The index is compared with all keys
+     * overhead per key, within its database's share of the node's budget for requests | The index is compared with all
+     * keys
      */
     private static final long PENDING_BYTES_MAX = 8L << 20;
 

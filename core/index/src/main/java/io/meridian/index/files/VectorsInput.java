@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  * search five times slower with the Vector API, and twice without. Not thread-safe.
  *
  * <p>Those scores only select candidates and links. A distance that a query returns or tests is computed from {@link
- * io.meridian.index.document.StoredVectors}, which are checked, and a merge verifies its sources before it copies them. So a damaged vector can at
- * most be missed by an approximate search, until {@link VerifyingDirectory.OpenFile#spotCheck} finds it.
+ * io.meridian.index.document.StoredVectors}, which are checked, and a merge verifies its sources before it copies them.
+ * So a damaged vector can at most be missed by an approximate search, until
+ * {@link VerifyingDirectory.OpenFile#spotCheck} finds it.
  */
 final class VectorsInput extends VerifyingInput implements MemorySegmentAccessInput {
     /** Lucene's name for the slice. Under any other, vectors are checked like all else. */

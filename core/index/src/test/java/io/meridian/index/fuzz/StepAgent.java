@@ -30,7 +30,9 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import org.jspecify.annotations.Nullable;
 
-/** A Java agent that counts each call and each iteration of a loop in {@link Steps}, which unlike time is repeatable. */
+/**
+ * A Java agent that counts each call and each iteration of a loop in {@link Steps}, which unlike time is repeatable.
+ */
 public final class StepAgent implements ClassFileTransformer {
     /** Meridian, and the parts of the JDK that can take quadratic time without allocating. */
     private static final List<String> COUNTED = List.of(

@@ -50,8 +50,8 @@ public final class RdbExport {
     static final String UNSPLIT_FIELD = "meridian-unsplit";
 
     /**
-     * The name of the auxiliary field that precedes a collection with an element above {@link #LONG_ELEMENT_BYTES}. From
-     * feature level 5 it is loaded as {@link ValueParts}. Redis and earlier levels ignore the field.
+     * The name of the auxiliary field that precedes a collection with an element above {@link #LONG_ELEMENT_BYTES}.
+     * From feature level 5 it is loaded as {@link ValueParts}. Redis and earlier levels ignore the field.
      */
     static final String LONG_ELEMENT_FIELD = "meridian-long-element";
 

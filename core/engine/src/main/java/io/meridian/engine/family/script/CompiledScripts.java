@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /** A thread-safe LRU cache of compiled scripts. It is local to the process and not replicated. */
 final class CompiledScripts {
     /**
-     * Limit (storage): Compiled scripts, per process | 1/{HEAP_DIVISOR} of the heap, at most {BYTES_MAX} | Recompiled on use
+     * Limit (storage): Compiled scripts, per process | 1/{HEAP_DIVISOR} of the heap, at most {BYTES_MAX} | Recompiled
+     * on use
      */
     private static final long BYTES_MAX = 32L << 20;
 

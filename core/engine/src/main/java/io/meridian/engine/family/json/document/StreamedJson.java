@@ -16,8 +16,8 @@ import java.util.Iterator;
 
 /**
  * Builds a document from either form of {@link RdbJson} without holding its text, which can be several times larger.
- * In a long text it follows the brackets itself, and leaves each scalar to {@link JsonParser}. Throws CorruptBytesException for
- * anything that JSON.SET would reject.
+ * In a long text it follows the brackets itself, and leaves each scalar to {@link JsonParser}. Throws
+ * CorruptBytesException for anything that JSON.SET would reject.
  */
 final class StreamedJson {
     private static final int END = -1;
