@@ -88,6 +88,7 @@ class RecursionTest {
             entry("ExpiryQuery", ONCE),
             entry("HiddenTables", ONCE),
             entry("ImportCommands", ONCE),
+            entry("IndexRequest", ONCE),
             entry("JsonBuilder", ONCE),
             entry("KeyListeners", ONCE),
             entry("RdbReader", ONCE),
