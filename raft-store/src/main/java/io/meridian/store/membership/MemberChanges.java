@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -48,6 +49,7 @@ public final class MemberChanges {
     private final RaftConfiguration configuration;
     private final ReplicaFolder folder;
     private final BooleanSupplier isLeading;
+    private final IntSupplier featureLevel;
     private final Predicate<String> transferLeadership;
     private final Runnable proposeNoop;
     private final SegmentGuard segments;
@@ -69,6 +71,7 @@ public final class MemberChanges {
             RaftMember raft,
             ReplicaFolder folder,
             BooleanSupplier isLeading,
+            IntSupplier featureLevel,
             Predicate<String> transferLeadership,
             Runnable proposeNoop,
             SegmentGuard segments,
@@ -82,6 +85,7 @@ public final class MemberChanges {
         this.configuration = raft.configuration();
         this.folder = folder;
         this.isLeading = isLeading;
+        this.featureLevel = featureLevel;
         this.transferLeadership = transferLeadership;
         this.nodeClock = nodeClock;
         this.failedNanos = nodeClock.nanos() - PAUSE_NANOS;
@@ -176,7 +180,8 @@ public final class MemberChanges {
                             request,
                             raft.get().listAlivePeers(),
                             segments::awaitedForRemoval,
-                            regions::areTogether));
+                            regions::areTogether,
+                            featureLevel.getAsInt()));
         } catch (IllegalStateException noAnswer) {
             return new MemberStep.Wait("waiting for a leader that answers");
         }

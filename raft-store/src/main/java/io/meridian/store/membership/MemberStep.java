@@ -2,6 +2,7 @@
 package io.meridian.store.membership;
 
 import com.alipay.sofa.jraft.entity.PeerId;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.store.common.Membership;
 import java.util.Collection;
 import java.util.List;
@@ -56,7 +57,8 @@ sealed interface MemberStep {
             Map<String, PeerId> requesters,
             Collection<PeerId> alive,
             Supplier<Optional<String>> awaitedSegments,
-            BiPredicate<String, String> areTogether) {
+            BiPredicate<String, String> areTogether,
+            int featureLevel) {
         private boolean hasVoterOn(String node) {
             return voters.stream().anyMatch(voter -> voter.getIp().equals(node));
         }
@@ -95,7 +97,8 @@ sealed interface MemberStep {
      * The next step. Voters change one at a time, and new ones are added before responsive ones are removed.
      *
      * <p>If the current or the desired voters survive a region, they all change in one step instead, because one region
-     * could hold half of the voters in between.
+     * could hold half of the voters in between. That needs feature level 5: a member of an earlier version could be
+     * elected in the joint configuration, and lacks the guards for its reads and elections.
      */
     static MemberStep next(Membership wanted, LeaderView group) {
         return learnerStep(wanted, group).orElseGet(() -> voterStep(wanted, group));
@@ -126,6 +129,7 @@ sealed interface MemberStep {
         List<String> missing =
                 wanted.voters().stream().filter(node -> !group.hasVoterOn(node)).toList();
         if (leaving.size() + missing.size() > 1
+                && group.featureLevel() >= FeatureLevels.LEVEL_5
                 && (group.survivesRegion(wanted.voters())
                         || group.survivesRegion(
                                 group.voters().stream().map(PeerId::getIp).toList()))) {

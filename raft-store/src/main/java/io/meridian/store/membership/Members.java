@@ -105,6 +105,7 @@ public final class Members {
                 raft,
                 folder,
                 replica::isLeader,
+                replica::featureLevel,
                 node -> replica.transferLeadership(Optional.of(node), timeout),
                 () -> batcher.add(ActiveExpiry.EXPIRE, null),
                 segments,

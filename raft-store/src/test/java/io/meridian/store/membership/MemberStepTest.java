@@ -4,6 +4,7 @@ package io.meridian.store.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.entity.PeerId;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.store.common.Membership;
 import io.meridian.store.transport.PeerTransport;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ final class MemberStepTest {
     private final Set<String> dead = new HashSet<>();
     private final Map<String, Integer> regions = new HashMap<>();
     private Optional<String> awaitedSegments = Optional.empty();
+    private int level = FeatureLevels.LEVEL_5;
     private PeerId leader = PeerTransport.peerId("a");
 
     private MemberStep next(List<String> wanted) {
@@ -40,7 +42,7 @@ final class MemberStepTest {
         return MemberStep.next(
                 members,
                 new MemberStep.LeaderView(
-                        leader, voters, learners, joining, alive(), () -> awaitedSegments, this::areTogether));
+                        leader, voters, learners, joining, alive(), () -> awaitedSegments, this::areTogether, level));
     }
 
     private boolean areTogether(String one, String other) {
@@ -120,6 +122,30 @@ final class MemberStepTest {
         assertThat(next(wanted)).isEqualTo(new MemberStep.RemoveLearners(newcomer));
         learners.clear();
         assertThat(next(wanted)).isEqualTo(new MemberStep.ReplaceVoters(newcomer, List.of(PeerTransport.peerId("c"))));
+    }
+
+    @Test
+    void belowLevel5VotersChangeOneAtATime() {
+        level = FeatureLevels.LEVEL_4;
+        regions.putAll(Map.of("b", 1, "c", 2, "d", 2));
+        joining.put("d", PeerTransport.peerId("d", 7));
+
+        assertThat(next(List.of("a", "b", "d"))).isEqualTo(new MemberStep.AddVoter(PeerTransport.peerId("d", 7)));
+    }
+
+    @Test
+    void aNewGroupSpreadsItsVotersEvenIfItReachesLevel5BetweenTwoSteps() {
+        level = FeatureLevels.LEVEL_4;
+        regions.putAll(Map.of("d", 1, "e", 2));
+        List<String> wanted = List.of("a", "d", "e");
+        PeerId first = PeerTransport.peerId("d", 7);
+        PeerId second = PeerTransport.peerId("e", 7);
+        joining.putAll(Map.of("d", first, "e", second));
+        assertThat(next(wanted)).isEqualTo(new MemberStep.AddVoter(first));
+        voters.add(first);
+
+        level = FeatureLevels.LEVEL_5;
+        assertThat(next(wanted)).isEqualTo(new MemberStep.ReplaceVoters(List.of(second), voters.subList(1, 3)));
     }
 
     /** Its region may return, and another be lost, before the newcomer has caught up. */
