@@ -19,6 +19,8 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.RequestHeader;
@@ -78,6 +80,33 @@ class TopicRightsIT {
                                 .on(kafka.clients(), SaslUser.PLAIN))
                         .topics())
                 .isEmpty();
+    }
+
+    @Test
+    void aProducerIdIsStoredOnlyForAUserThatMayProduce() {
+        assertThat(storesProducerId(new SaslUser(tenant.name(), tenant.readOnlyToken())))
+                .isFalse();
+        assertThat(storesProducerId(userWith("%R~* +@read"))).isFalse();
+        assertThat(storesProducerId(userWith("%W~topic:shop.* +xadd (~other +get)")))
+                .isTrue();
+    }
+
+    private boolean storesProducerId(SaslUser user) {
+        String before = usedMemory();
+        try (RawKafka raw = user.connect(kafka.clients())) {
+            var request = new InitProducerIdRequestData().setTransactionalId(null);
+            assertThat(raw.call(request, 4, InitProducerIdResponseData.class).producerId())
+                    .isNotNegative();
+        }
+        return !usedMemory().equals(before);
+    }
+
+    private String usedMemory() {
+        return String.valueOf(redis.run("INFO memory"))
+                .lines()
+                .filter(line -> line.startsWith("used_memory:"))
+                .findFirst()
+                .orElseThrow();
     }
 
     @Test

@@ -20,6 +20,9 @@ public interface TopicRights {
     /** Also allows the automatic creation of the topic. */
     boolean mayProduce(String topic);
 
+    /** Whether the user may produce at all, if only to some topics. */
+    boolean isProducer();
+
     /** Whether the user may create, configure, truncate and delete a topic. */
     boolean mayAdminister(String topic);
 

@@ -20,6 +20,11 @@ record CredentialRights(KafkaCredentialRecord credential) implements TopicRights
     }
 
     @Override
+    public boolean isProducer() {
+        return has(Permissions.PRODUCE);
+    }
+
+    @Override
     public boolean mayAdminister(String topic) {
         return has(Permissions.ALL) && covers(topic);
     }

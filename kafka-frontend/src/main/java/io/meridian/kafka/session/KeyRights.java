@@ -3,6 +3,7 @@ package io.meridian.kafka.session;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.command.CommandTable;
+import io.meridian.engine.command.Denial;
 import io.meridian.engine.command.Permissions;
 import io.meridian.kafka.api.TopicRights;
 import io.meridian.proto.DatabaseRecord;
@@ -41,6 +42,16 @@ record KeyRights(Access access, CommandTable commands) implements TopicRights {
     @Override
     public boolean mayProduce(String topic) {
         return allows("XADD", "topic:" + topic, "*", "value", "");
+    }
+
+    /** Considers the command rules alone: a key pattern may match a topic that does not exist yet. */
+    @Override
+    public boolean isProducer() {
+        Args line = Args.of("XADD", "topic:", "*", "value", "");
+        return access.permissions()
+                .denial(commands.require(line).spec(), line)
+                .filter(denial -> denial.reason() == Denial.Reason.COMMAND)
+                .isEmpty();
     }
 
     @Override

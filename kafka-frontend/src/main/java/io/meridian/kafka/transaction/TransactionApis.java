@@ -21,6 +21,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
@@ -82,11 +83,18 @@ public final class TransactionApis {
                 ? Optional.empty()
                 : Optional.of(new ProducerEpoch(request.producerId(), request.producerEpoch()));
         ProducerEpoch producer = id == null
-                ? new ProducerEpoch(write(call, new NewProducerId()), 0)
+                ? new ProducerEpoch(newProducerId(call), 0)
                 : write(call, new InitTransactions(id, request.transactionTimeoutMs(), current));
         return new InitProducerIdResponseData()
                 .setProducerId(producer.producerId())
                 .setProducerEpoch((short) producer.epoch());
+    }
+
+    /** A user that cannot produce must not write to the log or use memory. Its id is as random, but not recorded. */
+    private static long newProducerId(KafkaCall call) {
+        return call.session().rights().isProducer()
+                ? write(call, new NewProducerId())
+                : ThreadLocalRandom.current().nextLong(Long.MAX_VALUE);
     }
 
     private static AddPartitionsToTxnResponseData addPartitions(KafkaCall call, AddPartitionsToTxnRequestData request) {

@@ -4,6 +4,7 @@ package io.meridian.engine.topic;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.ordered.Key;
+import io.meridian.engine.ordered.Table;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.topic.model.BegunSequences;
@@ -35,7 +36,18 @@ public final class Producers {
 
     private static final int EXPIRIES_PER_RUN = 1_000;
 
-    private static final long NO_TOPIC = 0;
+    /**
+     * Limit (kafka): Idempotent producers of a database whose first batches are checked | {BEGUN_ROWS_MAX} | Those that
+     * have been idle longest may begin at any sequence, as in Kafka
+     */
+    private static final int BEGUN_ROWS_MAX = 10_000;
+
+    /** A kind of row. Each has its own limit, so that new producer ids never evict the rows that recognize retries. */
+    private record Pool(Table<?> rows, Table<Boolean> byAge, int rowsMax) {}
+
+    private static final Pool RECENT = new Pool(TopicTables.PRODUCERS, TopicTables.PRODUCERS_BY_AGE, ROWS_MAX);
+    private static final Pool BEGUN =
+            new Pool(TopicTables.BEGUN_SEQUENCES, TopicTables.BEGUN_SEQUENCES_BY_AGE, BEGUN_ROWS_MAX);
 
     private final TopicState state;
     private final Tables tables;
@@ -54,7 +66,7 @@ public final class Producers {
     public void register(long producerId) {
         if (state.featureLevel() >= FeatureLevels.LEVEL_5 && !state.isOverdrawn()) {
             Key key = keyOf(producerId);
-            age(key, tables.find(TopicTables.BEGUN_SEQUENCES, key).map(BegunSequences::period));
+            age(BEGUN, key, tables.find(TopicTables.BEGUN_SEQUENCES, key).map(BegunSequences::period));
             tables.put(
                     TopicTables.BEGUN_SEQUENCES,
                     key,
@@ -110,7 +122,7 @@ public final class Producers {
         }
         recent.add(new Producer.Batch(
                 batch.baseSequence(), batch.lastSequence(), batch.baseOffset(), batch.maxTimestamp()));
-        age(key, Optional.ofNullable(known).map(Producer::period));
+        age(RECENT, key, Optional.ofNullable(known).map(Producer::period));
         if (known == null || known.period() != period() || known.epoch() != batch.producerEpoch()) {
             recordSequence(log, batch);
         }
@@ -126,7 +138,7 @@ public final class Producers {
         tables.find(TopicTables.BEGUN_SEQUENCES, key).ifPresent(begun -> {
             BegunSequences next = begun.with(hashOf(log, batch), period());
             if (!next.equals(begun)) {
-                age(key, Optional.of(begun.period()));
+                age(BEGUN, key, Optional.of(begun.period()));
                 tables.put(TopicTables.BEGUN_SEQUENCES, key, next);
             }
         });
@@ -137,16 +149,16 @@ public final class Producers {
      *
      * @param indexed its period so far; empty for a new row
      */
-    private void age(Key key, Optional<Long> indexed) {
+    private void age(Pool pool, Key key, Optional<Long> indexed) {
         if (indexed.isEmpty()) {
-            makeRoom();
+            makeRoom(pool);
             state.maintainBy(expiryOf(period()));
         } else if (indexed.get() == period()) {
             return;
         } else {
-            tables.remove(TopicTables.PRODUCERS_BY_AGE, Key.of(indexed.get()).then(key));
+            tables.remove(pool.byAge(), Key.of(indexed.get()).then(key));
         }
-        tables.put(TopicTables.PRODUCERS_BY_AGE, Key.of(period()).then(key), true);
+        tables.put(pool.byAge(), Key.of(period()).then(key), true);
     }
 
     private long period() {
@@ -174,10 +186,13 @@ public final class Producers {
 
     /** Forgets producers that have not written for a day. */
     public void expire() {
-        oldest().limit(EXPIRIES_PER_RUN)
-                .takeWhile(aged -> expiryOf(aged.firstNumber()) <= state.nowMillis())
-                .forEach(this::forget);
-        oldest().findFirst().ifPresent(aged -> state.maintainBy(expiryOf(aged.firstNumber())));
+        for (Pool pool : List.of(RECENT, BEGUN)) {
+            oldest(pool)
+                    .limit(EXPIRIES_PER_RUN)
+                    .takeWhile(aged -> expiryOf(aged.firstNumber()) <= state.nowMillis())
+                    .forEach(aged -> forget(pool, aged));
+            oldest(pool).findFirst().ifPresent(aged -> state.maintainBy(expiryOf(aged.firstNumber())));
+        }
     }
 
     /** Visits the producers that a partition remembers, with their ids. */
@@ -187,22 +202,38 @@ public final class Producers {
                         action.accept(row.key().afterNumber().afterNumber().firstNumber(), row.value()));
     }
 
-    private void makeRoom() {
-        if (state.totals().producers() >= ROWS_MAX) {
-            oldest().findFirst().ifPresent(this::forget);
+    private void makeRoom(Pool pool) {
+        if (countOf(pool) >= pool.rowsMax()) {
+            oldest(pool).findFirst().ifPresent(aged -> forget(pool, aged));
         }
-        state.changeTotals(totals -> totals.plusProducers(1));
+        addToCount(pool, 1);
     }
 
-    private Stream<Key> oldest() {
-        return tables.rows(TopicTables.PRODUCERS_BY_AGE, Key.ROOT).map(Tables.Row::key);
+    private Stream<Key> oldest(Pool pool) {
+        return tables.rows(pool.byAge(), Key.ROOT).map(Tables.Row::key);
     }
 
-    private void forget(Key aged) {
-        tables.remove(TopicTables.PRODUCERS_BY_AGE, aged);
-        Key key = aged.afterNumber();
-        tables.remove(key.firstNumber() == NO_TOPIC ? TopicTables.BEGUN_SEQUENCES : TopicTables.PRODUCERS, key);
-        state.changeTotals(totals -> totals.plusProducers(-1));
+    private void forget(Pool pool, Key aged) {
+        tables.remove(pool.byAge(), aged);
+        tables.remove(pool.rows(), aged.afterNumber());
+        addToCount(pool, -1);
+    }
+
+    private long countOf(Pool pool) {
+        return pool.equals(RECENT)
+                ? state.totals().producers()
+                : tables.find(TopicTables.BEGUN_SEQUENCES_COUNT, Key.ROOT).orElse(0L);
+    }
+
+    private void addToCount(Pool pool, int more) {
+        long count = countOf(pool) + more;
+        if (pool.equals(RECENT)) {
+            state.changeTotals(totals -> totals.plusProducers(more));
+        } else if (count == 0) {
+            tables.remove(TopicTables.BEGUN_SEQUENCES_COUNT, Key.ROOT);
+        } else {
+            tables.put(TopicTables.BEGUN_SEQUENCES_COUNT, Key.ROOT, count);
+        }
     }
 
     /** A new epoch starts its sequence again. */
@@ -219,7 +250,7 @@ public final class Producers {
     }
 
     private static Key keyOf(long producerId) {
-        return Key.of(NO_TOPIC).then(producerId);
+        return Key.of(producerId);
     }
 
     private static Key keyOf(PartitionLog log, BatchHeader batch) {

@@ -25,11 +25,17 @@ public final class TopicTables {
     /** By topic number, partition and producer id. */
     static final Table<Producer> PRODUCERS = Table.of(133, Producer.class);
 
-    /** By 0, which is no topic's number, and producer id. From level 5. */
+    /** An index of the producers: their period, and then their key. */
+    static final Table<Boolean> PRODUCERS_BY_AGE = Table.of(134, Boolean.class);
+
+    /** By producer id. From level 5. */
     static final Table<BegunSequences> BEGUN_SEQUENCES = Table.of(136, BegunSequences.class);
 
-    /** An index of those two tables: a row's period, and then its key. */
-    static final Table<Boolean> PRODUCERS_BY_AGE = Table.of(134, Boolean.class);
+    /** An index of the begun sequences: their period, and then their key. */
+    static final Table<Boolean> BEGUN_SEQUENCES_BY_AGE = Table.of(137, Boolean.class);
+
+    /** The number of rows of begun sequences, at the root key; absent if there are none. */
+    static final Table<Long> BEGUN_SEQUENCES_COUNT = Table.of(138, Long.class);
 
     /** When each partition is checked next, by topic number and partition. */
     static final Table<Long> CHECKS = Table.of(140, Long.class);

@@ -7,7 +7,7 @@ package io.meridian.engine.topic.model;
  * @param epoch the leader epoch of all partitions. Elections do not change it: it rises only where offsets may be used
  *     again, after a failover or a restore. The stored one may be below the group's floor, which then applies
  * @param lastNumber the last number that a topic, a segment or a producer has got
- * @param producers the rows of idempotent producers, of which each has one per partition, and from level 5 one more
+ * @param producers the rows of idempotent producers, of which each has one per partition
  */
 public record TopicTotals(
         int epoch, long lastNumber, int topics, int partitions, int producers, int segments, long diskBytes) {

@@ -87,6 +87,7 @@ class FirstBatchTest {
 
         assertThat(topics.state().totals().producers()).isZero();
         assertThat(send(0, 0, 1)).isEqualTo(NONE);
+        assertThat(send(1, 0, 1)).as("its list of sequences has expired").isEqualTo(NONE);
     }
 
     @Test
@@ -127,6 +128,20 @@ class FirstBatchTest {
         assertThat(send(1, 0, 0)).isEqualTo(NONE);
 
         assertThat(send(2, 0, 1)).isEqualTo(NONE);
+    }
+
+    @Test
+    void newProducerIdsEvictOnlyEachOtherAndARetryIsStillRecognized() {
+        assertThat(send(0, 0, 0)).isEqualTo(NONE);
+        topics.redis.pass(HOUR_MILLIS);
+        for (int i = 0; i < 100_000; i++) {
+            var _ = topics.run(new NewProducerId());
+        }
+
+        assertThat(topics.append("t", 0, topics.batch("a").from(producer, 0, 0)).baseOffset())
+                .isZero();
+        assertThat(topics.state().totals().producers()).isOne();
+        assertThat(send(1, 0, 1)).as("its list of sequences was evicted").isEqualTo(NONE);
     }
 
     @Test
