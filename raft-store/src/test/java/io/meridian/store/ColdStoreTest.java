@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -476,6 +477,11 @@ final class ColdStoreTest {
             nodes.forEach(node -> cluster.replica(node).sleep().cold().force(() -> true));
             cluster.compactLog();
             for (String node : nodes) {
+                Await.until("its own snapshot links the file", () -> {
+                    CompletableFuture<Boolean> saved = new CompletableFuture<>();
+                    cluster.replica(node).snapshot(saved::complete);
+                    return saved.join();
+                });
                 damage(cluster, node, "k0");
             }
 
@@ -490,6 +496,32 @@ final class ColdStoreTest {
                                     == 1));
             assertThat(client.run(cluster, "APPEND k0 x").replies()).containsExactly(unreadable("k0"));
             cluster.awaitEqualDigests();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aValueThatARestartRepairsIsNotDeclaredLost() throws Exception {
+        try (StoreCluster cluster = filled(List.of("a"), List.of())) {
+            cluster.compactLog();
+            client.run(cluster, "SET k0 " + VALUE + 0);
+            Replica leader = cluster.replica("a");
+            leader.sleep().cold().force(() -> true);
+            damage(cluster, "a", "k0");
+            assertThat(client.run(cluster, "APPEND k0 x").replies()).containsExactly(unreadable("k0"));
+            ValueVersion value = leader.state().read(group -> group.coldValues().currentVersion(0, 0, Bytes.of("k0")));
+            assertThat(leader.sleep().cold().serve(value).join().isDamaged())
+                    .as("it confirms the loss to a peer")
+                    .isFalse();
+
+            cluster.addLearner("far");
+            Replica joined = cluster.start("far").replica();
+
+            Await.until(
+                    "the new replica repairs it", () -> unreadableKeys(leader).isEmpty());
+            cluster.awaitEqualDigests();
+            assertValues(leader, "");
+            assertValues(joined, "");
         }
     }
 

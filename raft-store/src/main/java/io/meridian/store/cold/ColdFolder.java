@@ -66,6 +66,8 @@ public final class ColdFolder {
         volatile long bytes;
         // Whether a snapshot has it, so that it is synced.
         volatile boolean isSaved;
+        // The newest snapshot when another began to link it; null if a loaded snapshot has it. That other may fail.
+        volatile @Nullable Path savedAfter;
         // Whether a read, a write or a check has failed. Its values are then copied to another file.
         volatile boolean isSuspect;
         // Whether an earlier process has left it, and the loaded snapshot has no link to it.
@@ -131,13 +133,19 @@ public final class ColdFolder {
         }
     }
 
-    /** Reads a record, and returns whether it is damaged or missing for good. */
+    /** Whether a restart would load a file, rather than write its values again. */
+    private boolean isInNewestSnapshot(File file) {
+        return file.isSaved && !newestSnapshot.get().orElse(directory).equals(file.savedAfter);
+    }
+
+    /** Reads a record, and returns whether it is damaged or missing for good: a restart would not repair it. */
     public boolean isDamaged(ColdRecord record) {
         try {
             var _ = read(record);
             return false;
         } catch (ColdValueException failed) {
-            return has(record.file()) && ColdFile.isDamage(failed, directory);
+            File file = files.get(record.file());
+            return file != null && isInNewestSnapshot(file) && ColdFile.isDamage(failed, directory);
         }
     }
 
@@ -270,6 +278,7 @@ public final class ColdFolder {
         try (FileChannel channel = FileChannel.open(file.path(), StandardOpenOption.WRITE)) {
             sync(file, channel.truncate(file.bytes));
         }
+        file.savedAfter = newestSnapshot.get().orElse(directory);
         file.isSaved = true;
     }
 

@@ -200,7 +200,7 @@ public final class ReplicaColdValues implements ColdStorage {
     /**
      * This replica's answer to a peer that asks for a value.
      *
-     * @param isDamaged whether it has that version, and cannot read it either
+     * @param isDamaged whether it has that version, and could not read it even after a restart
      * @param hasNoState whether it has received neither a snapshot nor an entry yet
      */
     public record Offer(Optional<Bytes> value, boolean isDamaged, boolean hasNoState) {}
@@ -448,7 +448,8 @@ public final class ReplicaColdValues implements ColdStorage {
                     () -> !isStopped() && node.disk.roomToCompact(0) > 0);
             if (found.count() > unreadable.count()) {
                 LOG.error(
-                        "group {}: {} cold values cannot be read, and no peer has supplied them yet: {}",
+                        "group {}: {} cold values cannot be read, and no peer has supplied them yet: {}. "
+                                + "A restart repairs those that went cold since the last snapshot",
                         group,
                         found.count(),
                         found.first().stream()

@@ -34,7 +34,7 @@ public final class UnreadableWrites {
 
     /**
      * Limit (storage): Writes that fail on damaged [cold values](../guides/cold-values.md#faults), each of which
-     * syncs the log again | {AMENDMENTS_MAX} per group | The damaged values are declared lost
+     * syncs the log again | {AMENDMENTS_MAX} per group | Values that a restart cannot repair are declared lost
      */
     private static final int AMENDMENTS_MAX = 4_096;
 
@@ -184,7 +184,7 @@ public final class UnreadableWrites {
         }
     }
 
-    /** Whether this replica has that version of a value in a record that it will never read again. */
+    /** Whether this replica has that version of a value in a record that not even a restart would repair. */
     boolean isDamaged(ValueVersion value) {
         return state.read(held -> held.coldValues().recordOf(value))
                 .filter(folder::isDamaged)
