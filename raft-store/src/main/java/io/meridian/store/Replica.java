@@ -205,7 +205,16 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
                 progress,
                 raft.guard(),
                 nodeClock);
-        this.members = new Members(context, this, raft, folder, freshness, applier, batcher, segments.repair());
+        this.members = new Members(
+                context,
+                this,
+                raft,
+                folder,
+                freshness,
+                applier,
+                batcher,
+                segments.repair(),
+                sleep.cold().writes()::blocksNewReplicas);
         this.gate =
                 new SleepGate(context, sleep, new ExpiryWaits(context, state, clock, sleep), batcher, members::refusal);
         this.sleeperExpiry = new SleeperExpiry(state, clock, batcher, sleep, gate, context.disk());

@@ -527,6 +527,28 @@ final class ColdStoreTest {
 
     @Test
     @Tag("long")
+    void writesToADamagedValueKeepFailingWhileAReplicaJoins() throws Exception {
+        try (StoreCluster cluster = filled(List.of("a"), List.of())) {
+            cluster.replica("a").sleep().cold().force(() -> true);
+            cluster.compactLog();
+            damage(cluster, "a", "k0");
+            assertThat(client.run(cluster, "APPEND k0 x").replies()).containsExactly(unreadable("k0"));
+
+            cluster.addLearner("far");
+            assertThat(client.run(cluster, "APPEND k0 x").replies()).containsExactly(unreadable("k0"));
+            Replica joined = cluster.start("far").replica();
+
+            Await.until("it has joined", () -> {
+                assertThat(client.run(cluster, "APPEND k0 x").replies()).containsExactly(unreadable("k0"));
+                return joined.counters().snapshotsLoaded() > 0 && joined.isServing();
+            });
+            cluster.awaitEqualDigests();
+            assertThat(unreadableKeys(joined)).containsExactly(0);
+        }
+    }
+
+    @Test
+    @Tag("long")
     void aVoterWhoseFilesAreMissingStartsAndIsRepaired() throws Exception {
         try (StoreCluster cluster = filled(List.of("a", "b", "c"), List.of())) {
             cluster.compactLog();

@@ -111,6 +111,11 @@ public final class ColdFolder {
         return files.values().stream().anyMatch(file -> file.isSuspect);
     }
 
+    /** Like {@link #hasSuspect}, for the files that the newest snapshot links. */
+    public boolean hasSuspectInSnapshot() {
+        return files.values().stream().anyMatch(file -> file.isSuspect && isInNewestSnapshot(file));
+    }
+
     /** The length of all files, including their garbage. */
     public long bytes() {
         return files.values().stream().mapToLong(file -> file.bytes).sum();

@@ -49,6 +49,7 @@ public final class MemberChanges {
     private final RaftConfiguration configuration;
     private final ReplicaFolder folder;
     private final BooleanSupplier isLeading;
+    private final BooleanSupplier hasDamagedValues;
     private final IntSupplier featureLevel;
     private final Predicate<String> transferLeadership;
     private final Runnable proposeNoop;
@@ -63,6 +64,7 @@ public final class MemberChanges {
     private volatile long failedNanos;
 
     /**
+     * @param hasDamagedValues whether damaged cold values keep new replicas from joining
      * @param transferLeadership transfers leadership to the named node and returns whether it succeeded; may block for
      *     seconds
      * @param proposeNoop appends a harmless entry to the log
@@ -71,6 +73,7 @@ public final class MemberChanges {
             RaftMember raft,
             ReplicaFolder folder,
             BooleanSupplier isLeading,
+            BooleanSupplier hasDamagedValues,
             IntSupplier featureLevel,
             Predicate<String> transferLeadership,
             Runnable proposeNoop,
@@ -85,6 +88,7 @@ public final class MemberChanges {
         this.configuration = raft.configuration();
         this.folder = folder;
         this.isLeading = isLeading;
+        this.hasDamagedValues = hasDamagedValues;
         this.featureLevel = featureLevel;
         this.transferLeadership = transferLeadership;
         this.nodeClock = nodeClock;
@@ -171,7 +175,7 @@ public final class MemberChanges {
         Map<String, PeerId> request = new HashMap<>();
         requesters.keySet().forEach(node -> requesterOn(node).ifPresent(replica -> request.put(node, replica)));
         try {
-            return MemberStep.next(
+            MemberStep step = MemberStep.next(
                     configuration.desired(),
                     new MemberStep.LeaderView(
                             raft.self(),
@@ -182,6 +186,12 @@ public final class MemberChanges {
                             segments::awaitedForRemoval,
                             regions::areTogether,
                             featureLevel.getAsInt()));
+            return step instanceof MemberStep.None
+                            || step instanceof MemberStep.Wait
+                            || !hasDamagedValues.getAsBoolean()
+                    ? step
+                    : new MemberStep.Wait("waiting until its damaged cold values are overwritten, deleted or declared "
+                            + "lost, which needs all new nodes to be up");
         } catch (IllegalStateException noAnswer) {
             return new MemberStep.Wait("waiting for a leader that answers");
         }
@@ -261,6 +271,7 @@ public final class MemberChanges {
             return;
         }
         joining = List.of();
+        configuration.changeBegins();
         LOG.info("group {} {}", group, what);
         try {
             begin.run();
@@ -277,6 +288,7 @@ public final class MemberChanges {
             failedNanos = nodeClock.nanos();
             LOG.warn("group {} keeps its members for now: {}", group, status.getErrorMsg());
         }
+        configuration.changeEnded(raft.lastEntry().getIndex());
         isChanging.set(false);
     }
 }

@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -72,7 +73,8 @@ public final class Members {
             Freshness freshness,
             Applier applier,
             Batcher batcher,
-            ReplicaRepair repair) {
+            ReplicaRepair repair,
+            BooleanSupplier hasDamagedValues) {
         this.repair = repair;
         this.freshness = freshness;
         this.identity = context.channels().clusterIdentity();
@@ -105,6 +107,7 @@ public final class Members {
                 raft,
                 folder,
                 replica::isLeader,
+                hasDamagedValues,
                 replica::featureLevel,
                 node -> replica.transferLeadership(Optional.of(node), timeout),
                 () -> batcher.add(ActiveExpiry.EXPIRE, null),

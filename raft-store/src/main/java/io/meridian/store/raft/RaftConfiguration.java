@@ -27,6 +27,8 @@ public final class RaftConfiguration {
     private volatile boolean hasRemoteVoters;
     private volatile List<PeerId> voters;
     private volatile List<PeerId> learners = List.of();
+    // The last entry that a membership change may have sent to a replica outside the configuration.
+    private volatile long sentIndex;
 
     /** @param isRemote whether a node is in another region */
     public RaftConfiguration(Membership desired, String self, Predicate<String> isRemote) {
@@ -44,6 +46,21 @@ public final class RaftConfiguration {
 
     public void setDesired(Membership members) {
         desired = members;
+    }
+
+    /** Call it before a membership change starts. Waits for an amendment in progress, which holds the monitor. */
+    public synchronized void changeBegins() {
+        sentIndex = Long.MAX_VALUE;
+    }
+
+    /** Call it once Raft replicates only to the members of its configuration again. */
+    public void changeEnded(long lastIndex) {
+        sentIndex = lastIndex;
+    }
+
+    /** Whether a membership change may have sent an entry to a replica outside the configuration. */
+    boolean mayHaveSent(long index) {
+        return index <= sentIndex;
     }
 
     /** Whether this node is a desired voter. */

@@ -314,6 +314,15 @@ public final class RaftMember implements Supplier<Node> {
         }
     }
 
+    /** Whether the log's last configuration has no other voter and no learner. Takes no lock. */
+    boolean isOnlyMember() {
+        ConfigurationEntry members = isStarted() ? node.members() : null;
+        return members != null
+                && members.isStable()
+                && members.getConf().listPeers().equals(List.of(self()))
+                && members.getConf().getLearners().isEmpty();
+    }
+
     /** Whether the log's last configuration has exactly these voters, and is not a joint one. Takes no lock. */
     public boolean hasOnlyVoters(List<PeerId> voters) {
         ConfigurationEntry members = node.members();

@@ -52,7 +52,7 @@ public record ValueRepair(StoreContext context, RaftMember raft, Batcher batcher
     @Override
     public boolean isMissingOnAllPeers(ValueVersion value) {
         // A replica without a state would get the value from a log that is still complete.
-        boolean isCompacted = raft.storage().firstIndex() > 1;
+        boolean isCompacted = isCompacted();
         List<String> peers = nodes();
         return !peers.isEmpty()
                 && peers.stream()
@@ -70,7 +70,28 @@ public record ValueRepair(StoreContext context, RaftMember raft, Batcher batcher
     }
 
     @Override
-    public void amend(long index, Section section) throws IOException {
+    public boolean isOnlyMember() {
+        return raft.isOnlyMember();
+    }
+
+    @Override
+    public boolean isCompacted() {
+        return raft.storage().firstIndex() > 1;
+    }
+
+    @Override
+    public boolean amendIfUnsent(long index, Section section) throws IOException {
+        synchronized (raft.configuration()) {
+            // In this order, because a change that adds a member may end in between.
+            if (raft.configuration().mayHaveSent(index) || !isOnlyMember()) {
+                return false;
+            }
+            amend(index, section);
+            return true;
+        }
+    }
+
+    private void amend(long index, Section section) throws IOException {
         LogEntry entry = raft.entryAt(index).orElseThrow(() -> new IOException("the log lacks it"));
         ByteBuffer data = entry.getData();
         Bytes amended = EntryWriter.amended(

@@ -46,8 +46,14 @@ public final class UnreadableWrites {
         /** Whether the group has no other replica, and none is about to join or has yet to leave. */
         boolean isOnlyCopy();
 
-        /** Durably appends a section to the entry that is being applied. */
-        void amend(long index, Section section) throws IOException;
+        /** Whether the Raft configuration has no other replica. One may be waiting to join. */
+        boolean isOnlyMember();
+
+        /** Whether a new replica needs a snapshot. */
+        boolean isCompacted();
+
+        /** Durably appends a section to the entry that is being applied; false if a peer may have that entry. */
+        boolean amendIfUnsent(long index, Section section) throws IOException;
 
         boolean isLeading();
 
@@ -130,12 +136,15 @@ public final class UnreadableWrites {
         Log known = log;
         boolean isEntryNew = isEntryNew();
         boolean canAmend = state.groupLevel() >= FeatureLevels.LEVEL_5;
-        if (known == null || !((isEntryNew && canAmend) || node.skipsUnreadable) || !known.isOnlyCopy()) {
+        // An earlier leader or process may have sent an old entry to a replica that is still waiting to join.
+        if (known == null || !((isEntryNew && canAmend) || (node.skipsUnreadable && known.isOnlyCopy()))) {
             return false;
         }
         try {
             if (canAmend) {
-                known.amend(state.visibleIndex(), new Section.Unreadable(item, value));
+                if (!known.amendIfUnsent(state.visibleIndex(), new Section.Unreadable(item, value))) {
+                    return false;
+                }
                 amendments.incrementAndGet();
             }
         } catch (IOException failed) {
@@ -165,14 +174,14 @@ public final class UnreadableWrites {
         if (known == null || !known.isLeading() || state.groupLevel() < FeatureLevels.LEVEL_5) {
             return;
         }
-        boolean isAlone = known.isOnlyCopy();
-        if (isAlone && amendments.get() < AMENDMENTS_MAX) {
+        boolean isOverLimit = known.isOnlyMember() && amendments.get() >= AMENDMENTS_MAX;
+        if (known.isOnlyCopy() && !isOverLimit) {
             return;
         }
         long startedNanos = node.clock.nanos();
         List<ValueVersion> lost = unreadable.stream()
                 .takeWhile(_ -> node.clock.nanos() - startedNanos < ASKING_NANOS)
-                .filter(value -> isDamaged(value) && (isAlone || known.isMissingOnAllPeers(value)))
+                .filter(value -> isDamaged(value) && (isOverLimit || known.isMissingOnAllPeers(value)))
                 .toList();
         if (!lost.isEmpty()) {
             LOG.error(
@@ -182,6 +191,19 @@ public final class UnreadableWrites {
                     lost.getFirst().describe());
             known.propose(new Section.LoseValues(lost));
         }
+    }
+
+    /**
+     * Whether no replica may join until damaged values are repaired or declared lost. It could not load the snapshot,
+     * and an entry that it has been sent cannot be amended.
+     */
+    public boolean blocksNewReplicas() {
+        Log known = log;
+        return known != null
+                && state.groupLevel() >= FeatureLevels.LEVEL_5
+                && known.isOnlyMember()
+                && known.isCompacted()
+                && folder.hasSuspectInSnapshot();
     }
 
     /** Whether this replica has that version of a value in a record that not even a restart would repair. */
