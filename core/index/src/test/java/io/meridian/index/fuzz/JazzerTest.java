@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * that reached new code stay in {@code target/fuzz}, and the next run continues from them.
  */
 @Tag("long")
+@Tag("scaled")
 final class JazzerTest {
     private static final int SECONDS = Integer.getInteger("fuzz.seconds", 60);
     private static final int INPUT_SECONDS_MAX = 30;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.Use;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -192,7 +193,7 @@ final class QueryTest {
                 .startsWith("OOM");
 
         assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(200L << 20);
-        assertThat(search.indexes().budget.used()).isZero();
+        assertThat(search.indexes().budget.used(Use.QUERIES)).isZero();
     }
 
     @Test
