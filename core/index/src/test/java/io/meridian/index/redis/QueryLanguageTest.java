@@ -146,6 +146,9 @@ final class QueryLanguageTest extends SearchFixture {
     void nestingTermsAndPatternsAreBounded() {
         assertThat(keys("(@n:[0 9] -(@g:{x} | ".repeat(32) + "fox" + "))".repeat(32)))
                 .doesNotStartWith("-");
+        String deep = "(dogs | fox ".repeat(40) + "@t:runs" + ")".repeat(40);
+        assertThat(keys(deep)).isEqualTo("b c");
+        assertThat(keys("-" + deep)).isEqualTo("a d");
         assertThat(keys("(".repeat(99) + "fox" + ")".repeat(99))).isEqualTo("a c");
         assertThat(keys("(".repeat(100) + "fox" + ")".repeat(100))).contains("nested at most 100");
         assertThat(keys("-".repeat(100_000))).contains("nested at most 100");

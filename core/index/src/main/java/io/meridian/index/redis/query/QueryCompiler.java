@@ -56,10 +56,14 @@ final class QueryCompiler {
     /** A word that a pattern has matched, in its list and in the query for it. */
     private static final int TERM_BYTES = 128;
 
+    /** How many levels Lucene rewrites together. Its work grows with the cube of their number. */
+    private static final int REWRITTEN_LEVELS = 16;
+
     private final QueryOptions options;
     private final Snapshot snapshot;
     private final LongConsumer compiling;
     private int expansions;
+    private int depth;
 
     /** What the enclosing parts have set. */
     private record Inherited(long slop, boolean isInOrder, double weight) {}
@@ -83,7 +87,9 @@ final class QueryCompiler {
     /** Rewrites from the leaves up. Lucene would pass over the whole query once for each level, without a deadline. */
     private Query compile(Node node, Inherited outer) throws IOException {
         snapshot.checkDeadline();
-        return snapshot.searcher().rewrite(translate(node, outer));
+        depth++;
+        Query query = snapshot.searcher().rewrite(translate(node, outer));
+        return depth-- % REWRITTEN_LEVELS == 0 ? new RewrittenQuery(query) : query;
     }
 
     private Query translate(Node node, Inherited outer) throws IOException {
