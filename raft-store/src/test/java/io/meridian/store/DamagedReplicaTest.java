@@ -94,7 +94,7 @@ final class DamagedReplicaTest {
 
         assertThat(lines.list)
                 .extracting(ILoggingEvent::getFormattedMessage)
-                .noneMatch(line -> line.matches(".*(Uncaught exception|Replacement\\[).*"))
+                .noneMatch(line -> line.matches(".*(Uncaught exception|Replacement\\[|left behind|has stopped).*"))
                 .satisfiesOnlyOnce(line -> assertThat(line).containsPattern("segments is damaged.*Check the disk"))
                 .satisfiesOnlyOnce(line -> assertThat(line).endsWith("replica is rebuilt"));
     }

@@ -30,6 +30,9 @@ public interface StorageCallbacks {
     /** Reports how long it took to write entries to the log and sync them. */
     default void synced(long nanos) {}
 
-    /** Reports, on any thread, why the log cannot be opened, read or written. The receiver must stop the replica. */
+    /** Reports why the log cannot be opened. The replica's start fails next. */
+    default void openFailed(String reason) {}
+
+    /** Reports, on any thread, why the log cannot be read or written. The receiver must stop the replica. */
     default void logFailed(String reason) {}
 }

@@ -111,7 +111,8 @@ public final class TailLogStorage implements LogStorage {
                 callbacks.brokenUpTo(log.brokenUpTo());
             }
         } catch (IOException unusable) {
-            failed("its log cannot be opened: " + FileErrors.text(unusable));
+            isClosed = true;
+            callbacks.openFailed("its log cannot be opened: " + FileErrors.text(unusable));
             return false;
         }
         end = getLastLogIndex();

@@ -33,7 +33,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongConsumer;
@@ -607,13 +606,15 @@ public final class RaftMember implements Supplier<Node> {
                 });
     }
 
-    /** Stops JRaft's node with a bounded wait: its join never returns if it failed to open the log. */
+    /** Stops JRaft's node with a bounded wait, because JRaft's shutdown assumes that all of its parts have started. */
     private void stopHalfStarted() {
         isClosed = true;
-        CountDownLatch stopped = new CountDownLatch(1);
-        node.shutdown(_ -> stopped.countDown());
+        node.shutdown();
+        // JRaft calls back after a shutdown only if it got as far as starting its state machine.
+        Thread stopping =
+                Thread.ofPlatform().daemon().name("meridian-store-stop").start(this::joinNode);
         try {
-            if (!stopped.await(2, TimeUnit.SECONDS)) {
+            if (!stopping.join(Duration.ofSeconds(2))) {
                 LOG.warn("group {}: its partly started replica is left behind until the process exits", group);
             }
         } catch (InterruptedException interrupted) {
@@ -648,12 +649,16 @@ public final class RaftMember implements Supplier<Node> {
 
     private void shutDown() {
         node.shutdown();
+        joinNode();
+        transport.forgetGroup(raftName);
+    }
+
+    private void joinNode() {
         try {
             node.join();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
-        transport.forgetGroup(raftName);
     }
 
     /** Checks the replica's files against what the replica has acknowledged and applied. */
@@ -662,7 +667,7 @@ public final class RaftMember implements Supplier<Node> {
         public boolean isComplete(long lastIndex) {
             boolean isComplete = folder.isComplete(lastIndex);
             if (!isComplete) {
-                applier.stop("its log ends at " + lastIndex + ", but it had acknowledged entries up to "
+                openFailed("its log ends at " + lastIndex + ", but it had acknowledged entries up to "
                         + folder.persistedCommitIndex() + ": a file was damaged or truncated");
             }
             return isComplete;
@@ -722,6 +727,11 @@ public final class RaftMember implements Supplier<Node> {
         @Override
         public void synced(long nanos) {
             counters.syncMicros().add(nanos / 1_000);
+        }
+
+        @Override
+        public void openFailed(String reason) {
+            storage.setProblem(reason);
         }
 
         @Override

@@ -135,6 +135,10 @@ public final class RaftStorage extends DefaultJRaftServiceFactory {
         return problem;
     }
 
+    void setProblem(String reason) {
+        problem = reason;
+    }
+
     /** Runs an action after JRaft's node has created its log manager, and before it opens or shares it. */
     void beforeLogOpens(Runnable action) {
         beforeLogOpens = action;
@@ -166,17 +170,12 @@ public final class RaftStorage extends DefaultJRaftServiceFactory {
         return folder == null || inbox == null
                 ? super.createSnapshotStorage(options)
                 : new ChecksummedSnapshots(
-                        folder,
-                        retained(),
-                        inbox,
-                        options.getRaftOptions(),
-                        reason -> problem = reason,
-                        callbacks::accepts);
+                        folder, retained(), inbox, options.getRaftOptions(), this::setProblem, callbacks::accepts);
     }
 
     private final class Votes extends VoteFile {
         Votes(Path directory) {
-            super(directory, callbacks::initialTerm, reason -> problem = reason, nodeClock);
+            super(directory, callbacks::initialTerm, RaftStorage.this::setProblem, nodeClock);
         }
 
         @Override
