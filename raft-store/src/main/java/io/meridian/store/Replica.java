@@ -341,10 +341,11 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
             throw failed;
         }
         if (!raft.isStarted() && !state.isPaused()) {
+            String empty = "starts with an empty directory, and joins once it has reached ";
             LOG.info(
-                    "group {}: this node starts with an empty directory, and joins once it has reached {}",
+                    "group {}: this node {}",
                     group(),
-                    bootstrapState().others());
+                    raft.shortage().orElseGet(() -> empty + bootstrapState().others()));
         }
     }
 

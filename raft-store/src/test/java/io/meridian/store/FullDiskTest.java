@@ -3,6 +3,7 @@ package io.meridian.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
@@ -13,6 +14,7 @@ import io.meridian.store.common.Membership;
 import io.meridian.store.common.SnapshotCadence;
 import io.meridian.store.disk.PeerDisks;
 import io.meridian.store.files.SmallDisk;
+import io.meridian.store.transport.LoggedLines;
 import io.meridian.testkit.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,7 +91,12 @@ final class FullDiskTest {
             cluster.stop("a");
             disk.fill(0);
             // It could not persist a new term, so it waits.
-            Replica again = cluster.start("a").replica();
+            Replica again;
+            try (LoggedLines lines = new LoggedLines(Level.INFO)) {
+                again = cluster.start("a").replica();
+                assertThat(lines.containing("empty directory")).isEmpty();
+                assertThat(lines.containing("this node has no disk space")).hasSize(1);
+            }
             assertThat(again.degradation().orElseThrow()).contains("no disk space");
 
             disk.free();
