@@ -249,11 +249,12 @@ final class RespOutput {
         // A subscription is confirmed by a push message, which is never suppressed.
         slot.isMuted &= !(result instanceof Reply.Push);
         long bytesMax = Math.min(limits.replyBytesMax(), session.replyBytesMax());
-        long bytes = slot.isMuted ? 0 : ReplySize.onWire(result, bytesMax);
+        // A reply within the limit may hold as much again in its form for the other protocol.
+        long bytes = slot.isMuted ? 0 : ReplySize.onWire(result, 2 * bytesMax);
         Reply reply = result;
         if (slot.isMuted) {
             reply = Reply.OK;
-        } else if (bytes > bytesMax) {
+        } else if (bytes > bytesMax && ReplySize.exceeds(result, bytesMax)) {
             reply = ReplySize.tooLarge(result, bytesMax, slot.isWrite);
             bytes = 0;
         } else {

@@ -105,6 +105,20 @@ class RespBoundsTest {
     }
 
     @Test
+    void replyWithAFormForEachProtocolCountsOnce() {
+        RespLimits limits = new RespLimits(1 << 20, 1000, 4 << 20, 1000, 100, 10);
+        try (RespFixture small = new RespFixture(SingleNode.open(), limits);
+                RawClient client = small.connect()) {
+            String label = "v".repeat(700);
+            client.lines("TS.CREATE t LABELS a b long " + label, "TS.MGET WITHLABELS FILTER a=b");
+
+            assertThat(client.readLine()).isEqualTo("+OK");
+            assertThat(client.readLine()).isEqualTo("*1");
+            assertThat(client.readUntil(label)).contains("long");
+        }
+    }
+
+    @Test
     void replyOverTheLimitIsRejectedAndTheConnectionStaysOpen() {
         RespLimits limits = new RespLimits(1 << 20, 1000, 4 << 20, 1000, 100, 10);
         try (RespFixture small = new RespFixture(SingleNode.open(), limits);

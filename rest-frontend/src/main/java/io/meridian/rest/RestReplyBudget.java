@@ -64,7 +64,7 @@ final class RestReplyBudget {
         }
         long size = ReplySize.onWire(reply, Long.MAX_VALUE);
         long sizeMax = Math.min(limits.replyBytesMax(), session.replyBytesMax());
-        if (size > sizeMax) {
+        if (size > sizeMax && ReplySize.exceeds(reply, sizeMax)) {
             return ReplySize.tooLarge(reply, sizeMax, isWrite.getAsBoolean());
         }
         if (encoder != null) {

@@ -260,6 +260,24 @@ class RestProtocolTest {
         }
     }
 
+    @Test
+    void aReplyWithAFormForEachProtocolCountsOnce() {
+        try (HttpPeer http = rest.connect()) {
+            String label = "v".repeat(1_000);
+            int count = RestFixture.REPLY_MAX * 3 / 4 / label.length();
+            for (int i = 0; i < count; i++) {
+                assertThat(http.ask("POST", "/ts.create/t" + i + "/LABELS/k/x/long", label)
+                                .status())
+                        .isEqualTo(200);
+            }
+
+            Answer all = http.post("/", "[\"TS.MGET\",\"WITHLABELS\",\"FILTER\",\"k=x\"]");
+
+            assertThat(all.status()).isEqualTo(200);
+            assertThat(all.body().length()).isGreaterThan(count * label.length());
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"-1,200", "0,200", "1,400"})
     void aReplyHasALimit(int more, int status) {

@@ -29,6 +29,15 @@ class WireTest {
     }
 
     @Test
+    void theLimitCountsOnlyTheLargerFormOfAReplyThatDependsOnTheProtocol() {
+        Reply either = new Reply.ByProtocol(LONG, new Reply.Array(List.of(LONG)));
+
+        assertThat(sent(List.of(READ), List.of(either), 1_008, 3_000)).containsExactly(either);
+        assertThat(lines(List.of(READ), List.of(either), 1_007, 3_000))
+                .containsExactly("ERR max reply size exceeded. Limit: 1007 bytes, Actual: 1008 bytes");
+    }
+
+    @Test
     void oversizedWriteReplySaysThatTheWriteWasApplied() {
         assertThat(lines(List.of(WRITE), List.of(LONG), 500, 2_000).getFirst())
                 .startsWith("UNKNOWN applied, but ")
