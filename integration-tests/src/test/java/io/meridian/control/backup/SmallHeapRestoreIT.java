@@ -80,7 +80,7 @@ final class SmallHeapRestoreIT {
             awaitMetrics("(?m)^meridian_backup_drill_failed(\\{.*})? 1.*");
             assertThat(admin(config, "doctor").output())
                     .contains("restore-drill-failed")
-                    .containsPattern("group us/0: \\S+snapshot-0 is damaged");
+                    .containsPattern("has failed: group us/0: \\S+snapshot-0 is damaged");
 
             succeed(config, "backup");
             awaitMetrics("(?m)^meridian_backup_drill_failed(\\{.*})? 0.*");

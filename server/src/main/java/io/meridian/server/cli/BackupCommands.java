@@ -87,6 +87,10 @@ final class BackupCommands {
             return print(outcome(config, work));
         }
 
+        boolean showsProgress() {
+            return true;
+        }
+
         Outcome outcome(NodeConfig config, Function<BackupReader, Outcome> work) {
             ProgressLine progress = ProgressLine.of(spec.commandLine(), asJson);
             try {
@@ -94,7 +98,7 @@ final class BackupCommands {
                         config.control(),
                         config.backup(),
                         Optional.ofNullable(cluster),
-                        progress::show,
+                        showsProgress() ? progress::show : (_, _, _) -> {},
                         work,
                         NodeClock.ofSystem());
             } finally {
@@ -250,6 +254,12 @@ final class BackupCommands {
                 hidden = true,
                 description = "Prints only failures, and exits when standard input is closed")
         private boolean isSupervised;
+
+        /** A restore drill would take the lines for failures, because both start with the group. */
+        @Override
+        boolean showsProgress() {
+            return !isSupervised;
+        }
 
         /** Keeps a restore drill from outliving a node that is killed. */
         private static void exitWithInput() {
