@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
  * method that builds it has an API note, which is shown beside the message.
  */
 final class ErrorsPageTest {
-    private static final Pattern CALL =
-            Pattern.compile("FailureKind\\.([A-Z_]+)\\s*\\.failure\\(|new Reply\\.Failure\\(");
+    private static final Pattern CALL = Pattern.compile(
+            "FailureKind\\.([A-Z_]+)\\s*\\.failure\\(|new Reply\\.Failure\\(|CommandException\\.limit\\(");
     private static final String STRING = "\"((?:[^\"\\\\]++|\\\\.)*+)\"";
     private static final Pattern TOKEN = Pattern.compile(STRING + "|'.'|\\w+|\\S");
     private static final Pattern JAVADOC = Pattern.compile(Sources.JAVADOC + "[^;{}]*+(?:\\{[^;{}]*+)?");
@@ -109,7 +109,7 @@ final class ErrorsPageTest {
     }
 
     private void collect(String source) {
-        if (!source.contains("Failure")) {
+        if (!source.contains("Failure") && !source.contains("CommandException.limit")) {
             return;
         }
         for (MatchResult call : CALL.matcher(source).results().toList()) {

@@ -50,11 +50,12 @@ public final class Reservation implements AutoCloseable {
     public void charge(long more) {
         if (!tryCharge(more)) {
             long bytesMax = budget.databaseBytesMax();
+            if (Math.max(more, STEP_BYTES) > bytesMax - drawnBytes - STEP_BYTES) {
+                throw CommandException.limit("OOM the request needs more than the " + bytesMax
+                        + " bytes that this node has for one database's requests; ask for less");
+            }
             throw CommandException.limit(
-                    Math.max(more, STEP_BYTES) > bytesMax - drawnBytes - STEP_BYTES
-                            ? "OOM the request needs more than the " + bytesMax
-                                    + " bytes that this node has for one database's requests; ask for less"
-                            : "BUSY this node has no memory for the request at the moment; try again, or ask for less");
+                    "BUSY this node has no memory for the request at the moment; try again, or ask for less");
         }
     }
 
