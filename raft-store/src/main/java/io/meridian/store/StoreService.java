@@ -114,6 +114,7 @@ final class StoreService extends StorePeerGrpc.StorePeerImplBase {
         response.setBegunEpoch(replica == null ? 0 : replica.members().begunEpoch());
         long applied = replica == null ? 0 : replica.incarnation();
         response.setIncarnation(applied == 0 ? folder.incarnation() : applied);
+        response.setSkippedWriteTerm(folder.skippedWriteTerm());
         if (replica != null) {
             response.setStatus(replica.members().changes().statusOf(joinRequest));
         }

@@ -10,6 +10,7 @@ import io.meridian.engine.cold.ColdRecord;
 import io.meridian.engine.cold.ValueVersion;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.family.AllCommands;
+import io.meridian.proto.Epoch;
 import io.meridian.proto.StoredDatabase;
 import io.meridian.store.backup.Backup;
 import io.meridian.store.backup.BackupPolicy;
@@ -33,6 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,6 +43,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backs up a replica whose cold file is damaged. */
 final class DamagedColdBackupTest {
@@ -194,9 +198,10 @@ final class DamagedColdBackupTest {
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
     @Tag("long")
-    void aRestoreDoesNotApplyAWriteThatFailedAfterASkippedReplay() throws Exception {
+    void aRestoreDoesNotApplyAWriteThatFailedAfterASkippedReplay(String nextArchiver) throws Exception {
         try (StoreCluster cluster = withColdValues("a")) {
             GroupBackups.LeaderWork before = backups().lead(cluster.leader().source(), Runnable::run);
             before.tick(0);
@@ -205,16 +210,30 @@ final class DamagedColdBackupTest {
             cluster.crash("a");
             Path group = cluster.groupDirectoryOf("a");
             Folders.deleteAll(group.resolve("replay"));
+            Map<Path, byte[]> intact = new HashMap<>();
             for (long id : ColdFile.idsIn(group.resolve("cold"))) {
-                Files.write(group.resolve("cold").resolve(ColdFile.nameOf(id)), new byte[0]);
+                Path file = group.resolve("cold").resolve(ColdFile.nameOf(id));
+                intact.put(file, Files.readAllBytes(file));
+                Files.write(file, new byte[0]);
             }
             cluster.setUp(store -> store.sleep().cold().skipUnreadable(true));
             cluster.start("a");
             assertThat(client.run(cluster, "COPY k7 copy").replies()).allMatch(ValueVersion::isUnreadable);
             // The skip must be remembered across a restart.
             cluster.crash("a");
+            // With the files put back, a new replica gets the old snapshot, and the log that was archived.
+            for (Map.Entry<Path, byte[]> file : intact.entrySet()) {
+                Files.write(file.getKey(), file.getValue());
+            }
             cluster.start("a");
             client.run(cluster, "INCR n");
+            if (nextArchiver.equals("b")) {
+                cluster.addLearner("b");
+                cluster.want(List.of("a", "b"), Epoch.getDefaultInstance());
+                Replica joined = cluster.start("b").replica();
+                Await.until("it votes", () -> joined.members().report(false).getVotes());
+                cluster.lead("b");
+            }
 
             GroupBackups.LeaderWork after = backups().lead(cluster.leader().source(), Runnable::run);
             after.tick(0);

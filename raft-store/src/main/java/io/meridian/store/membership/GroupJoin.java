@@ -204,6 +204,14 @@ public final class GroupJoin {
         answers.put(node, answer);
         if (answer.getStatus() != MemberStatus.MEMBER_UNKNOWN) {
             leader = node;
+            try {
+                // This replica may get the log from before the skip, and must not continue the old archive with it.
+                folder.recordSkippedWriteIn(answer.getSkippedWriteTerm());
+            } catch (IOException failed) {
+                // The replica asks again.
+                LOG.warn("{} cannot be written: {}", folder.directory(), failed.toString());
+                return;
+            }
         }
         if (request.getDirectoryId() == folder.directoryId()
                 && request.getVersion() == configuration.desired().version()) {
