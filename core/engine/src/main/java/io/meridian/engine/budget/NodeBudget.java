@@ -219,9 +219,14 @@ public final class NodeBudget {
      *
      * @return whether the bytes are lent; the caller must then {@link #repay} them
      */
-    public synchronized boolean tryBorrow(int database, long bytes) {
+    public boolean tryBorrow(int database, long bytes) {
+        return tryBorrow(database, bytes, 0);
+    }
+
+    /** The same, but as if the heap were smaller by a margin. */
+    public synchronized boolean tryBorrow(int database, long bytes, long marginBytes) {
         int owner = DatabaseIds.ownerOf(database);
-        long freeBytes = heapBesideState() - Math.max(bytesMax, all.bytes) - bytes;
+        long freeBytes = heapBesideState() - marginBytes - Math.max(bytesMax, all.bytes) - bytes;
         if (loans.getOrDefault(owner, 0L) + bytes > freeBytes) {
             return false;
         }

@@ -39,8 +39,16 @@ final class Search {
     /** The heap of a hit or a field in a reply, without its text. */
     private static final int ITEM_BYTES = 128;
 
-    /** The maps and lists of a hit in both protocols. */
-    private static final int HIT_BYTES = 320;
+    /** The map of a hit, and its places in the lists of both protocols. */
+    private static final int HIT_BYTES = 112;
+
+    // The names in a hit's map, which all hits share.
+    private static final Reply ID = Reply.Bulk.of("id");
+    private static final Reply SCORE = Reply.Bulk.of("score");
+    private static final Reply PAYLOAD = Reply.Bulk.of("payload");
+    private static final Reply SORT_KEY = Reply.Bulk.of("sortkey");
+    private static final Reply ATTRIBUTES = Reply.Bulk.of("extra_attributes");
+    private static final Reply VALUES = Reply.Bulk.of("values");
 
     private final Fields fields;
     private final QueryOptions options;
@@ -127,8 +135,8 @@ final class Search {
             for (int i = 1; i < pairs.size(); i += 2) {
                 flat.add(pairs.get(i));
             }
-            pairs.addAll(Replies.map("values", Reply.EMPTY_ARRAY).items());
-            results.add(new Reply.Pairs(pairs));
+            pairs.addAll(List.of(VALUES, Reply.EMPTY_ARRAY));
+            results.add(new Reply.Pairs(List.copyOf(pairs)));
         }
         return Replies.results(total, flat, results);
     }
@@ -163,24 +171,22 @@ final class Search {
     /** The names and values of a hit in RESP3, which has only the values in RESP2. */
     private List<Reply> describe(Ranked ranked) throws IOException {
         Found found = new Found(ranked.hit);
-        List<Reply> pairs =
-                new ArrayList<>(Replies.map("id", charged(ranked.id)).items());
+        List<Reply> pairs = new ArrayList<>(List.of(ID, charged(ranked.id)));
         if (hasScores) {
             Reply score = new Reply.Real(ranked.hit.score());
             Reply explained =
                     explainsScores ? Replies.list(List.of(score, explained(matches.explain(ranked.hit)))) : score;
-            pairs.addAll(Replies.map("score", explained).items());
+            pairs.addAll(List.of(SCORE, explained));
         }
         if (hasPayloads) {
             Bytes payload = fields.payloadOf(found.content());
-            pairs.addAll(Replies.map("payload", payload == null ? Reply.NIL : charged(payload))
-                    .items());
+            pairs.addAll(List.of(PAYLOAD, payload == null ? Reply.NIL : charged(payload)));
         }
         if (hasSortKeys) {
-            pairs.addAll(Replies.map("sortkey", sortKey(ranked.key)).items());
+            pairs.addAll(List.of(SORT_KEY, sortKey(ranked.key)));
         }
         if (hasContent) {
-            pairs.addAll(Replies.map("extra_attributes", content(found)).items());
+            pairs.addAll(List.of(ATTRIBUTES, content(found)));
         }
         return pairs;
     }

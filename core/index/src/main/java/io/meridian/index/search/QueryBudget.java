@@ -15,11 +15,15 @@ import java.util.function.LongSupplier;
  * charge also checks the deadline, and throws CommandException to refuse the query. Not thread-safe.
  *
  * <p>Limit (search): Heap of a query, with its parsed form, automata and sets of documents | Its database's share of
- * the node's memory budget | {@code OOM}, or {@code BUSY} while others hold the memory
+ * the node's memory budget, and as much again while the heap has ample room | {@code OOM}, or {@code BUSY} while
+ * others hold the memory
  */
 public final class QueryBudget implements AutoCloseable {
     /** Limit (search): Heap for the hits, rows, groups and buckets of a query | {RESULT_BYTES_MAX} | Refused */
     private static final long RESULT_BYTES_MAX = 64L << 20;
+
+    /** Heap that is not lent to queries, since keys may grow meanwhile. The smallest heap never has more to spare. */
+    private static final long MARGIN_BYTES = 320L << 20;
 
     private final NodeBudget node;
     private final int database;
@@ -28,6 +32,7 @@ public final class QueryBudget implements AutoCloseable {
     private final long startNanos;
     private final long timeoutNanos;
     private long resultBytes;
+    private long borrowedBytes;
 
     /** Starts a query's time. */
     public QueryBudget(NodeBudget node, int database, LongSupplier nanoTime, Duration timeout) {
@@ -74,11 +79,28 @@ public final class QueryBudget implements AutoCloseable {
     /** Charges anything but results. A negative amount releases it. */
     public void charge(long bytes) {
         if (bytes < 0) {
-            memory.release(-bytes);
+            memory.release(-bytes - repay(-bytes));
+            return;
+        }
+        checkDeadline();
+        if (borrowedBytes == 0 && memory.tryCharge(bytes)) {
+            return;
+        }
+        if (bytes <= node.databaseBytesMax() - borrowedBytes && node.tryBorrow(database, bytes, MARGIN_BYTES)) {
+            borrowedBytes += bytes;
         } else {
-            checkDeadline();
             memory.charge(bytes);
         }
+    }
+
+    /** Returns how many of the bytes were borrowed. */
+    private long repay(long bytes) {
+        long repaid = Math.min(bytes, borrowedBytes);
+        if (repaid > 0) {
+            node.repay(database, repaid);
+            borrowedBytes -= repaid;
+        }
+        return repaid;
     }
 
     /** For allocations of which only one is in use at a time: the result charges the largest size that it has seen. */
@@ -102,6 +124,7 @@ public final class QueryBudget implements AutoCloseable {
 
     @Override
     public void close() {
+        var _ = repay(borrowedBytes);
         memory.close();
     }
 }

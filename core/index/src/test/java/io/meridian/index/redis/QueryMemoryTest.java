@@ -44,6 +44,15 @@ class QueryMemoryTest extends SearchFixture {
         return answer;
     }
 
+    /** About as many as fit into a reply of the default size. */
+    @Test
+    @Tag("long")
+    void aReplyOfManySmallHitsIsAnswered() {
+        IntStream.range(0, 145_000).forEach(i -> given("HSET k" + i + " n 1"));
+
+        assertThat(run("FT.SEARCH", "*", "NOCONTENT LIMIT 0 145000")).isInstanceOf(Reply.ByProtocol.class);
+    }
+
     @Test
     @Tag("long")
     void theLargestQueriesOfOrdinaryClientsAreAnswered() {
