@@ -7,6 +7,7 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.EntryContext;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.family.AllCommands;
@@ -60,6 +61,7 @@ class DamagedPayloadTest {
 
     @Test
     void corruptPayloadYieldsAValueOrAnError() {
+        System.out.println("damage.seed " + seed);
         int taken = 0;
         int rejected = 0;
         Map<String, Bytes> payloads = new LinkedHashMap<>(Payloads.ALL);
@@ -96,7 +98,7 @@ class DamagedPayloadTest {
      * on it.
      */
     private void checkAccepted(Bytes payload, String which) {
-        var view = GroupState.initialized(AllCommands.TABLE, 1, 1)
+        var view = GroupState.initialized(AllCommands.TABLE, 1, 1, FeatureLevels.KNOWN.highest())
                 .keyspace(0, 0, new EntryContext(1, redis.nowMillis(), 1));
         Value value = RdbValues.read(
                 new RdbReader(new ByteReader(Payload.open(payload).orElseThrow()), _ -> {}), view, 1);
