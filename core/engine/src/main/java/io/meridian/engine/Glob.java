@@ -3,6 +3,7 @@ package io.meridian.engine;
 
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +75,11 @@ public final class Glob {
 
     public static Glob of(Bytes pattern) {
         return new Glob(pattern, false);
+    }
+
+    /** Like {@link #of}, for a command that may wait before it runs. The pattern's bytes must not change. */
+    public static Supplier<Glob> ofArgument(Bytes pattern) {
+        return new Recomputed<>(() -> of(pattern))::get;
     }
 
     /** Compiles a pattern that ignores the case of ASCII letters. */

@@ -28,6 +28,9 @@ public sealed interface Reply extends Response {
      */
     int ITEMS_MAX = 1 << 20;
 
+    /** The approximate heap of an item that is an object of its own, without its content. */
+    int ITEM_BYTES = 64;
+
     /** Rejects a command whose reply would have too many items; a write must check before it changes anything. */
     static void checkItems(long items) {
         if (items > ITEMS_MAX) {

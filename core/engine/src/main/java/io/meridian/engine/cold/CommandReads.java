@@ -38,7 +38,6 @@ public final class CommandReads {
     /** Returns the memory of values that nothing refers to any more. */
     public void release() {
         if (memory != null) {
-            // A script that has started since has already released it.
             memory.release(Math.min(bytes, memory.bytes()));
         }
     }

@@ -32,7 +32,8 @@ import java.util.regex.Pattern;
  * @param noValues whether to omit values; HSCAN only
  * @param withTypes whether each key is followed by its type; an Upstash extension of SCAN that its clients use
  */
-public record ScanOptions(Optional<Glob> match, long count, Optional<Bytes> type, boolean noValues, boolean withTypes) {
+public record ScanOptions(
+        Optional<Supplier<Glob>> match, long count, Optional<Bytes> type, boolean noValues, boolean withTypes) {
     /** What is being scanned, which determines the valid options. */
     public enum Target {
         KEYS,
@@ -94,7 +95,7 @@ public record ScanOptions(Optional<Glob> match, long count, Optional<Bytes> type
 
     /** Parses MATCH and COUNT, plus TYPE and WITHTYPE for keys and NOVALUES for fields. The last occurrence wins. */
     public static ScanOptions parse(ArgReader words, Target scanned) {
-        Optional<Glob> match = Optional.empty();
+        Optional<Supplier<Glob>> match = Optional.empty();
         Optional<Bytes> type = Optional.empty();
         long count = COUNT_DEFAULT;
         boolean noValues = false;
@@ -109,7 +110,7 @@ public record ScanOptions(Optional<Glob> match, long count, Optional<Bytes> type
                 // Redis treats "*" as no pattern, so it returns the empty name, which the glob "*" would not match.
                 match = Optional.of(words.next())
                         .filter(pattern -> !pattern.isWord("*"))
-                        .map(Glob::of);
+                        .map(Glob::ofArgument);
             } else if (scanned == Target.KEYS && words.take("TYPE", 1)) {
                 type = Optional.of(words.next());
             } else if (scanned == Target.KEYS && words.take("WITHTYPE")) {
@@ -147,8 +148,9 @@ public record ScanOptions(Optional<Glob> match, long count, Optional<Bytes> type
         if (match.isEmpty()) {
             return true;
         }
-        keys.chargeWork(match.get().workUnits(name));
-        return match.get().matches(name);
+        Glob glob = match.get().get();
+        keys.chargeWork(glob.workUnits(name));
+        return glob.matches(name);
     }
 
     /** The reply to any of the scan commands. */

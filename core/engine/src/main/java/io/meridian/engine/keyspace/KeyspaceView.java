@@ -2,6 +2,7 @@
 package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.CommandException;
 import io.meridian.engine.Reply;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.database.OpenDatabases;
@@ -97,12 +98,21 @@ public interface KeyspaceView {
     void chargeWork(long elements);
 
     /**
-     * Counts heap that a script or transaction is about to use, or, if negative, has stopped using. It does nothing in
-     * a query.
+     * Counts heap that a script or transaction is about to use, or, if negative, has stopped using. In a query it
+     * is {@link #expectMemory}.
      *
      * @return false if its log entry has no room for it
      */
     boolean holdMemory(long bytes);
+
+    /**
+     * Counts heap that a read is about to use for its reply or its working data. Beyond a small amount, a short query
+     * becomes a long one, and a long one draws from the node's budget. A log entry is never refused, but may wait for
+     * its turn.
+     *
+     * @throws CommandException if the node has no room
+     */
+    void expectMemory(long bytes);
 
     /** Declares that the amount of work cannot be predicted and will be charged as it happens, as for a script. */
     void expectUnboundedWork();

@@ -7,6 +7,7 @@ import io.meridian.engine.EntryContext;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
 import io.meridian.engine.acl.AclUsers;
+import io.meridian.engine.budget.Reservation;
 import io.meridian.engine.cold.ColdRecord;
 import io.meridian.engine.cold.ColdStorage;
 import io.meridian.engine.cold.ColdStub;
@@ -52,6 +53,16 @@ import org.jspecify.annotations.Nullable;
  * so.
  */
 public sealed class NumberedView implements KeyspaceView permits NumberedKeyspace {
+    /**
+     * Limit (commands): Heap for the reply and working data of a read, or of a read-only transaction |
+     * {UNCOUNTED_BYTES_MAX}, and beyond that the node's memory budget, of which it draws up to {DRAWN_BYTES_MAX} |
+     * {@code BUSY} or {@code OOM}
+     */
+    private static final long UNCOUNTED_BYTES_MAX = 1 << 20;
+
+    /** One database gets this much of a heap of 2 GiB, so such a node has room for every read. */
+    private static final long DRAWN_BYTES_MAX = 128L << 20;
+
     final GroupKeys keys;
     final int database;
     private final int number;
@@ -69,6 +80,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     private boolean isQuery;
     private boolean suppressesKeyMiss;
     private long workUnits;
+    private long expectedBytes;
     private int hits;
     private int misses;
     // The strings and keys that this view alone, and so one command, has handed out.
@@ -382,10 +394,30 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     @Override
     public boolean holdMemory(long bytes) {
         if (!isReplicated()) {
+            expectMemory(Math.max(0, bytes));
             return true;
         }
         keys.readers().expectMemory(bytes);
         return keys.budget().hold(bytes);
+    }
+
+    @Override
+    public void expectMemory(long bytes) {
+        // In an entry, holdMemory adds up the replies, so each command counts by itself.
+        NumberedView counter = isReplicated() ? this : root;
+        counter.expectedBytes += bytes;
+        if (counter.expectedBytes <= UNCOUNTED_BYTES_MAX) {
+            return;
+        }
+        if (isReplicated()) {
+            keys.readers().expectMemory(bytes);
+            return;
+        }
+        expectUnboundedWork();
+        Reservation memory = scriptWork().memory();
+        if (memory != null) {
+            memory.charge(Math.clamp(DRAWN_BYTES_MAX - memory.bytes(), 0, bytes));
+        }
     }
 
     @Override

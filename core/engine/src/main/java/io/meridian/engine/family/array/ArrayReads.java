@@ -151,6 +151,7 @@ public final class ArrayReads {
             long count = Math.min(limit, array.count(range));
             Reply.checkItems(2 * count);
             keys.chargeWork(2 * count);
+            keys.expectMemory(2 * count * Reply.ITEM_BYTES);
             List<Reply> pairs = new ArrayList<>();
             array.visit(range, (index, element) -> pairs.add(pair(index, element)) && pairs.size() < limit);
             return new Reply.Array(pairs);

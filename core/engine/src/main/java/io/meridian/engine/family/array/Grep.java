@@ -89,6 +89,7 @@ final class Grep implements Query {
             if (passes(tests, element)) {
                 found.add(withValues ? ArrayReads.pair(index, element) : IndexRange.reply(index));
                 Reply.checkItems(found.size() * (withValues ? 2L : 1L));
+                keys.expectMemory(Reply.ITEM_BYTES * (withValues ? 2L : 1L));
             }
             return found.size() < limit;
         });
@@ -109,15 +110,17 @@ final class Grep implements Query {
         Bytes text = condition.text;
         keys.chargeWork(1 + text.length() / Long.BYTES);
         if (condition.kind.equals("RE")) {
-            return PosixPattern.compile(text, ignoresCase, keys::chargeWork);
+            return PosixPattern.compile(text, ignoresCase, keys);
         }
         if (condition.kind.equals("GLOB")) {
             Glob glob = ignoresCase ? Glob.ignoringCase(text) : Glob.of(text);
+            keys.expectMemory(glob.memoryBytes());
             return element -> {
                 keys.chargeWork(1 + glob.workUnits(element));
                 return glob.matches(element);
             };
         }
+        keys.expectMemory((1L + Integer.BYTES) * text.length());
         Substring substring = new Substring(text, ignoresCase);
         boolean isExact = condition.kind.equals("EXACT");
         return element -> {

@@ -4,9 +4,9 @@ package io.meridian.engine.family.array;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.family.json.path.TextPattern;
+import io.meridian.engine.keyspace.KeyspaceView;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,6 +18,9 @@ import java.util.regex.Pattern;
 final class PosixPattern {
     /** Limit (commands): Regular expression of {@code ARGREP}, as in Redis | {BYTES_MAX} | The command is refused */
     static final int BYTES_MAX = 2048;
+
+    /** The approximate heap of a compiled syntax node. */
+    private static final int PART_BYTES = 64;
 
     private static final int REPEATED_MAX = 255;
     private static final Pattern BOUNDS = Pattern.compile("([0-9]*)(,?)([0-9]*)");
@@ -48,8 +51,8 @@ final class PosixPattern {
         this.text = text;
     }
 
-    /** @param work receives the work units of the compilation, and of each match before it runs */
-    static Predicate<Bytes> compile(Bytes expression, boolean ignoresCase, LongConsumer work) {
+    /** @param keys is charged for the compilation, and for each match before it runs */
+    static Predicate<Bytes> compile(Bytes expression, boolean ignoresCase, KeyspaceView keys) {
         if (expression.isEmpty()) {
             throw new CommandException("ERR regular expression is empty");
         }
@@ -58,12 +61,13 @@ final class PosixPattern {
         }
         String translated = new PosixPattern(latin(expression)).translate();
         TextPattern pattern = TextPattern.of(Bytes.of((ignoresCase ? "(?is)" : "(?s)") + translated));
-        work.accept(pattern.partsAdded());
+        keys.chargeWork(pattern.partsAdded());
+        keys.expectMemory((long) pattern.partsAdded() * PART_BYTES);
         if (!pattern.isValid()) {
             throw CommandException.limit("ERR regular expression is too complex: nest or repeat less");
         }
         return element -> {
-            work.accept(pattern.steps(element));
+            keys.chargeWork(pattern.steps(element));
             return pattern.matches(Bytes.of(latin(element)));
         };
     }

@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.Supplier;
 
 /** Commands on a whole numbered database, or on all of them. */
 public final class KeyspaceCommands {
@@ -84,8 +85,9 @@ public final class KeyspaceCommands {
         Bytes pattern = args.bytesAt(1);
         // A lone star matches every key, including the empty key, which otherwise only the empty pattern matches.
         boolean matchesAll = pattern.length() == 1 && pattern.at(0) == '*';
-        Glob glob = Glob.of(pattern);
+        Supplier<Glob> compiled = Glob.ofArgument(pattern);
         return keys -> {
+            Glob glob = compiled.get();
             keys.chargeWork(keys.size());
             List<Reply> found = new ReplyItems();
             BiPredicate<Bytes, ValueType> collect = (key, value) -> {

@@ -172,6 +172,7 @@ final class SortRequest {
     /** The elements in a half-open range, in the value's own order. */
     private static List<Bytes> slice(KeyspaceView keys, Value value, long from, long to) {
         Reply.checkItems(to - from);
+        keys.expectMemory((to - from) * Reply.ITEM_BYTES);
         int wanted = (int) (to - from);
         List<Bytes> elements = new ArrayList<>(wanted);
         if (wanted == 0) {

@@ -248,10 +248,12 @@ final class GeoSearch {
     private Reply reply(KeyspaceView keys) {
         int parts = 1 + (withDistance ? 1 : 0) + (withHash ? 1 : 0) + (withCoordinates ? 1 : 0);
         int items = (parts == 1 ? 1 : 1 + parts) + (withCoordinates ? 2 : 0);
-        GeoMatches matches = run(keys, found -> {
-            Reply.checkItems((long) found * items);
+        GeoMatches matches = run(keys, size -> {
+            Reply.checkItems((long) size * items);
         });
-        return new Reply.Array(matches.list().stream()
+        List<GeoMatches.Match> found = matches.list();
+        keys.expectMemory((long) found.size() * items * Reply.ITEM_BYTES);
+        return new Reply.Array(found.stream()
                 .map(match -> parts == 1 ? new Reply.Bulk(match.member()) : described(match))
                 .toList());
     }

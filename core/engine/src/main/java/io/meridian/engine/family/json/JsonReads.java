@@ -80,7 +80,8 @@ public final class JsonReads {
         }
         JsonText.Layout layout = new JsonText.Layout(indent, newline, space);
         return keys -> Documents.find(keys, key)
-                .<Reply>map(document -> new Reply.Bulk(text(new Selection(keys, document), paths, layout)))
+                .<Reply>map(document -> new Reply.Bulk(text(
+                        new Selection(keys, document), paths, new JsonText(layout).chargingTo(keys::expectMemory))))
                 .orElse(Reply.NIL);
     }
 
@@ -94,8 +95,7 @@ public final class JsonReads {
     /**
      * Serializes one value for a legacy path, or an array for JSONPath. Several paths yield an object keyed by path.
      */
-    private static Bytes text(Selection selection, List<JsonPath> paths, JsonText.Layout layout) {
-        JsonText text = new JsonText(layout);
+    private static Bytes text(Selection selection, List<JsonPath> paths, JsonText text) {
         if (paths.size() == 1) {
             write(text, selection, paths.getFirst(), paths.getFirst().isLegacy());
             return text.take();
@@ -141,7 +141,7 @@ public final class JsonReads {
         List<Bytes> names = args.bytesFrom(1).subList(0, args.count() - 2);
         JsonPath path = Documents.path(args, args.count() - 1);
         return keys -> {
-            JsonText text = new JsonText(JsonText.Layout.COMPACT);
+            JsonText text = new JsonText(JsonText.Layout.COMPACT).chargingTo(keys::expectMemory);
             Selection.StepCounter steps = new Selection.StepCounter(keys);
             List<Reply> replies = new ArrayList<>(names.size());
             for (Bytes name : names) {
@@ -260,7 +260,7 @@ public final class JsonReads {
             if (!path.isLegacy()) {
                 List<Json> values = new Selection(keys, Documents.require(keys, key)).values(path);
                 checkNames(keys, values.stream().mapToLong(JsonReads::nameCount).sum());
-                ReplyLimit limit = new ReplyLimit();
+                ReplyLimit limit = new ReplyLimit(keys);
                 return each(values, value -> value.kind() == Json.Kind.OBJECT ? namesOf(value, limit) : Reply.NIL);
             }
             Json value = Documents.find(keys, key)
@@ -270,7 +270,7 @@ public final class JsonReads {
                 throw Documents.noPathOr("not an object");
             }
             checkNames(keys, value == null ? 0 : nameCount(value));
-            return value == null ? Reply.NIL : namesOf(value, new ReplyLimit());
+            return value == null ? Reply.NIL : namesOf(value, new ReplyLimit(keys));
         };
     }
 
@@ -285,11 +285,17 @@ public final class JsonReads {
 
     /** Limits the size of a reply built from parts of a document; a path may match the same long value many times. */
     private static final class ReplyLimit {
+        private final KeyspaceView keys;
         private long items;
         private long bytes;
 
+        ReplyLimit(KeyspaceView keys) {
+            this.keys = keys;
+        }
+
         void item() {
             Reply.checkItems(++items);
+            keys.expectMemory(Reply.ITEM_BYTES);
         }
 
         Reply text(Bytes text) {
@@ -354,7 +360,7 @@ public final class JsonReads {
                 return Reply.NIL;
             }
             Selection selection = new Selection(keys, document.get());
-            ReplyLimit limit = new ReplyLimit();
+            ReplyLimit limit = new ReplyLimit(keys);
             return path.isLegacy()
                     ? replyOf(selection, first(selection, path), limit)
                     : each(selection.values(path), value -> replyOf(selection, value, limit));

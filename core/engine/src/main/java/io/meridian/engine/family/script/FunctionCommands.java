@@ -275,7 +275,7 @@ public final class FunctionCommands {
 
     private static Query list(Args args) {
         ArgReader reader = new ArgReader(args, 2);
-        Glob named = null;
+        Supplier<Glob> named = null;
         boolean hasCode = false;
         while (reader.hasNext()) {
             if (!hasCode && reader.take("WITHCODE")) {
@@ -284,15 +284,15 @@ public final class FunctionCommands {
                 if (!reader.hasNext()) {
                     throw new CommandException("ERR library name argument was not given");
                 }
-                named = Glob.of(reader.next());
+                named = Glob.ofArgument(reader.next());
             } else {
                 throw new CommandException(Errors.quoting("ERR Unknown argument ", reader.next(), ""));
             }
         }
-        Optional<Glob> pattern = Optional.ofNullable(named);
+        Optional<Supplier<Glob>> pattern = Optional.ofNullable(named);
         boolean withCode = hasCode;
         return keys -> new Reply.Array(keys.scripts().libraries().all().stream()
-                .filter(library -> pattern.isEmpty() || pattern.get().matches(library.name()))
+                .filter(library -> pattern.isEmpty() || pattern.get().get().matches(library.name()))
                 .map(library -> describe(library, withCode))
                 .toList());
     }

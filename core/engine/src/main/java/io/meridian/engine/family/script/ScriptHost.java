@@ -194,9 +194,8 @@ final class ScriptHost {
             lua.begin(stepsMax, MEMORY_MAX);
         }
         Reservation memory = in.keys().scriptWork().memory();
+        long chargedBefore = memory == null ? 0 : memory.bytes();
         if (memory != null) {
-            // A transaction's scripts share it, and the earlier ones have ended.
-            memory.close();
             lua.budget().drawFrom(memory::tryCharge);
         } else {
             lua.budget().announceTo(in.keys()::holdMemory);
@@ -228,6 +227,9 @@ final class ScriptHost {
             line = new Args();
             in.keys().scriptWork().chargeRun(stepsMax - Math.max(0, lua.budget().stepsLeft()));
             var _ = in.keys().holdMemory(-lua.budget().announcedBytes());
+            if (memory != null) {
+                memory.release(Math.max(0, memory.bytes() - chargedBefore));
+            }
             lua.end();
             if (hasRegistered) {
                 // The earlier attempt to remove it fails if the script ran out of steps.

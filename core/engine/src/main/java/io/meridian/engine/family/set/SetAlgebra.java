@@ -72,6 +72,8 @@ final class SetAlgebra {
         public void add(Bytes member) {
             if (members.add(member)) {
                 Reply.checkItems(members.size());
+                // In the table, and in the reply.
+                keys.expectMemory(2 * Reply.ITEM_BYTES);
             }
         }
 

@@ -77,6 +77,7 @@ final class StreamReplyBudget {
     /** Counts reply items, excluding their content. Rejects the command if there are too many. */
     void count(long moreItems) {
         keys.chargeWork(1);
+        keys.expectMemory(moreItems * Reply.ITEM_BYTES);
         items += moreItems;
         if (isAllOrNothing) {
             Reply.checkItems(items);

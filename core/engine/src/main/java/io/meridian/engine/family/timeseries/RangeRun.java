@@ -30,6 +30,7 @@ final class RangeRun {
     private final Output output;
     private final List<Selected> collected = new ArrayList<>();
     private long collectedBytes;
+    private long chargedBytes;
     private long visits;
 
     /** Turns the rows of the series into a reply. */
@@ -50,6 +51,7 @@ final class RangeRun {
         this.keys = keys;
         this.query = query;
         this.output = output;
+        output.limit().chargeTo(keys::expectMemory);
     }
 
     void select(Bytes key, SeriesValue series) {
@@ -66,6 +68,10 @@ final class RangeRun {
         // A cold series was loaded for this query alone.
         boolean isShared = keys.stored().resident(key) != null;
         collectedBytes += SERIES_BYTES + (isShared ? series.duplicateBytes() : series.memoryBytes());
+        if (collectedBytes > chargedBytes) {
+            keys.expectMemory(collectedBytes - chargedBytes);
+            chargedBytes = collectedBytes;
+        }
         if (collectedBytes > COLLECTED_BYTES_MAX && collected.size() > 1) {
             addCollected(keys::chargeWork, keys.pause());
         }

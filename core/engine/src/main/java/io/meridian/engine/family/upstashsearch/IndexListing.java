@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,17 +23,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param limit 0 for all
  */
-record IndexListing(@Nullable Glob pattern, long limit, long offset) {
+record IndexListing(@Nullable Supplier<Glob> match, long limit, long offset) {
     /** How many keys are visited before writes may pass. */
     private static final int SLICE_KEYS = 256;
 
     static IndexListing parse(ArgReader reader) {
-        Glob pattern = null;
+        Supplier<Glob> pattern = null;
         long limit = 0;
         long offset = 0;
         while (reader.hasNext()) {
             if (reader.take("MATCH", 1)) {
-                pattern = Glob.of(reader.next());
+                pattern = Glob.ofArgument(reader.next());
             } else if (reader.take("LIMIT", 1)) {
                 limit = reader.nextLong();
             } else if (reader.take("OFFSET", 1)) {
@@ -49,6 +50,7 @@ record IndexListing(@Nullable Glob pattern, long limit, long offset) {
 
     Reply reply(KeyspaceView keys, Predicate<Bytes> isReadable) {
         keys.chargeWork(keys.size());
+        Glob pattern = match == null ? null : match.get();
         Map<Bytes, IndexDefinition.Source> found = new TreeMap<>();
         List<Bytes> slice = new ArrayList<>();
         LockPause pause = keys.pause();

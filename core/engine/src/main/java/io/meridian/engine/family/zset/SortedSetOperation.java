@@ -150,15 +150,20 @@ final class SortedSetOperation {
      */
     private static final class ReplyResult implements Result {
         private final Map<Bytes, Double> scores = new LinkedHashMap<>();
+        private final KeyspaceView keys;
         private final boolean withScores;
 
-        ReplyResult(boolean withScores) {
+        ReplyResult(KeyspaceView keys, boolean withScores) {
+            this.keys = keys;
             this.withScores = withScores;
         }
 
         @Override
         public void add(Bytes member, double score) {
-            scores.put(member, score);
+            if (scores.put(member, score) == null) {
+                // In the table, and in the reply.
+                keys.expectMemory(2 * Reply.ITEM_BYTES);
+            }
             Reply.checkItems(scores.size() * (withScores ? 2L : 1L));
         }
 
@@ -313,7 +318,7 @@ final class SortedSetOperation {
     /** Returns the result as a reply. */
     Reply reply(KeyspaceView view) {
         List<Source> sources = find(view);
-        ReplyResult result = new ReplyResult(options.checked().withScores);
+        ReplyResult result = new ReplyResult(view, options.checked().withScores);
         run(sources, result, view::chargeWork);
         return result.reply();
     }

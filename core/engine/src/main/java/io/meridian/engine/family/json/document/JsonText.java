@@ -9,6 +9,7 @@ import io.meridian.engine.Reply;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /** Serializes values as RedisJSON does, and limits the total output of one command. */
 public final class JsonText {
@@ -18,10 +19,15 @@ public final class JsonText {
 
     private static final int CHUNK_BYTES = 64 << 10;
 
+    /** The buffer grows by half, and its content is copied at the end. */
+    private static final int COPIES = 2;
+
     private final ByteWriter out;
     private final Layout layout;
     private int depth;
     private long returnedBytes;
+    private LongConsumer memory = _ -> {};
+    private long chargedBytes;
 
     /**
      * The formatting options of JSON.GET.
@@ -41,6 +47,12 @@ public final class JsonText {
     private JsonText(Layout layout, ByteWriter out) {
         this.layout = layout;
         this.out = out;
+    }
+
+    /** Has the heap of the output charged as it grows. */
+    public JsonText chargingTo(LongConsumer account) {
+        memory = account;
+        return this;
     }
 
     /** Serializes one value without whitespace. */
@@ -159,7 +171,12 @@ public final class JsonText {
 
     /** Limits the output, because a short path can match a document many times over. */
     private void checkLength() {
-        Reply.checkBytes(returnedBytes + out.length());
+        long bytes = returnedBytes + out.length();
+        if (bytes - chargedBytes > CHUNK_BYTES) {
+            memory.accept(COPIES * (bytes - chargedBytes));
+            chargedBytes = bytes;
+        }
+        Reply.checkBytes(bytes);
     }
 
     private void line() {

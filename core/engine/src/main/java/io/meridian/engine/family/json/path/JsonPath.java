@@ -3,6 +3,7 @@ package io.meridian.engine.family.json.path;
 
 import io.meridian.engine.Bytes;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * A parsed path: either JSONPath ({@code $..a[0]}), which matches any number of values, or a legacy path
@@ -10,9 +11,10 @@ import java.util.List;
  *
  * @param text the path as the client sent it
  * @param isRoot whether it denotes the root, where a new document may be created
+ * @param parsed see {@link #steps}
  */
-public record JsonPath(Bytes text, boolean isLegacy, boolean isRoot, List<Step> steps) {
-    public static final JsonPath ROOT = new JsonPath(Bytes.of("."), true, true, List.of());
+public record JsonPath(Bytes text, boolean isLegacy, boolean isRoot, Supplier<List<Step>> parsed) {
+    public static final JsonPath ROOT = new JsonPath(Bytes.of("."), true, true, List::of);
 
     /** One segment of a path. */
     sealed interface Step {}
@@ -35,15 +37,32 @@ public record JsonPath(Bytes text, boolean isLegacy, boolean isRoot, List<Step> 
     /** The children that match a filter. A scalar is tested itself. */
     record Matching(Filter filter) implements Step {}
 
+    public List<Step> steps() {
+        return parsed.get();
+    }
+
     /** Whether this path matches at most one value in any document. */
     public boolean isStatic() {
-        return steps.stream()
+        return steps().stream()
                 .allMatch(step -> (step instanceof Names(List<Bytes> names) && names.size() == 1)
                         || (step instanceof Indexes(List<Long> indexes) && indexes.size() == 1));
     }
 
     /** The path without its last step. */
     public JsonPath parent() {
-        return new JsonPath(text, isLegacy, isRoot, steps.subList(0, steps.size() - 1));
+        List<Step> steps = steps();
+        return new JsonPath(text, isLegacy, isRoot, () -> steps.subList(0, steps.size() - 1));
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof JsonPath path
+                && text.equals(path.text)
+                && steps().size() == path.steps().size();
+    }
+
+    @Override
+    public int hashCode() {
+        return text.hashCode();
     }
 }

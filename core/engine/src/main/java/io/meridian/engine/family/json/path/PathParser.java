@@ -4,6 +4,7 @@ package io.meridian.engine.family.json.path;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.Recomputed;
 import io.meridian.engine.SipHash;
 import io.meridian.engine.family.json.document.Json;
 import io.meridian.engine.family.json.document.JsonParser;
@@ -48,13 +49,17 @@ public final class PathParser {
         boolean isLegacy =
                 text.isEmpty() || text.at(0) != '$' || (text.length() > 1 && text.at(1) != '.' && text.at(1) != '[');
         Bytes path = isLegacy ? toJsonPath(text) : text;
+        return new JsonPath(text, isLegacy, path.length() == 1, new Recomputed<>(() -> stepsOf(path))::get);
+    }
+
+    private static List<JsonPath.Step> stepsOf(Bytes path) {
         PathParser parser = new PathParser(path);
         parser.at = 1;
         List<JsonPath.Step> steps = parser.steps(false);
         if (parser.at < path.length()) {
             throw parser.expected("'.' or '['");
         }
-        return new JsonPath(text, isLegacy, path.length() == 1, steps);
+        return steps;
     }
 
     private static Bytes toJsonPath(Bytes legacy) {
