@@ -3,8 +3,11 @@ package io.meridian.rest;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
+import io.meridian.engine.budget.Reservation;
+import io.meridian.engine.budget.Use;
 import io.meridian.metadata.Consistency;
 import io.meridian.rest.ParsedCommands.Form;
 import io.meridian.rest.dialect.Dialect;
@@ -59,6 +62,9 @@ final class CommandExchange implements Exchange {
 
     private static final Logger LOG = LoggerFactory.getLogger(CommandExchange.class);
 
+    /** A request's commands may exceed its body by this much before the node's budget counts them. */
+    private static final int UNCOUNTED_BYTES_MAX = 16 << 10;
+
     private final RestConnection connection;
     private RestRequest request;
     private final RouterSession session;
@@ -67,6 +73,7 @@ final class CommandExchange implements Exchange {
     private final @Nullable Dialect dialect;
     private @Nullable CompletableFuture<Translation> translating;
     private @Nullable ReplyEncoder encoder;
+    private @Nullable Reservation expansion;
     // Null unless the running command is one on whose reply the dialect continues.
     private Translation.@Nullable Step step;
     private ParsedCommands parsed = ParsedCommands.none(RestFormat.JSON);
@@ -125,6 +132,29 @@ final class CommandExchange implements Exchange {
         if (translating != null) {
             translating.cancel(false);
         }
+        releaseExpansion();
+    }
+
+    /** Counts what the commands take beyond the body, as when GraphQL uses a variable several times. */
+    private void chargeExpansion(List<Args> translated, int database) throws RestException {
+        long bytes = -request.body().bytes().length();
+        for (Args line : translated) {
+            bytes += line.byteCount();
+        }
+        if (bytes > UNCOUNTED_BYTES_MAX) {
+            expansion = connection.server().router().budget().reserve(Use.REQUESTS, database);
+            try {
+                expansion.charge(bytes);
+            } catch (CommandException noRoom) {
+                throw RestException.of(noRoom.reply());
+            }
+        }
+    }
+
+    private void releaseExpansion() {
+        if (expansion != null) {
+            expansion.close();
+        }
     }
 
     private void start(@Nullable Translation translation) {
@@ -151,6 +181,9 @@ final class CommandExchange implements Exchange {
                 case null -> parsed = ParsedCommands.of(request, parsed.format(), connection, session);
                 case Translation.Commands translated -> {
                     parsed = ParsedCommands.of(translated, connection.limits());
+                    if (isFirst) {
+                        chargeExpansion(translated.commands(), opened.databaseId());
+                    }
                     encoder = translated.encoder();
                     if (!budget.tryInclude(encoder)) {
                         undoAndRefuse(encoder);
@@ -569,6 +602,7 @@ final class CommandExchange implements Exchange {
     private void finish(Supplier<RestResponse> response) {
         if (state != State.FINISHED) {
             state = State.FINISHED;
+            releaseExpansion();
             connection.wire().setBlocked(false);
             boolean tellsEdge = wrote && connection.origins().isTunnel();
             connection.respondWhenReady(tellsEdge ? () -> markedAsWrite(response.get()) : response, request);

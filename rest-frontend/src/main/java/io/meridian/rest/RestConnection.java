@@ -165,7 +165,7 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
         ctx.fireChannelReadComplete();
     }
 
-    /** Reports the requests that have not started, and an HTTP/2 response that the client has yet to take. */
+    /** Reports the requests that have not started, and the small responses that the client has yet to take. */
     private void reportBuffers() {
         if (context == null || session == null) {
             return;
@@ -181,6 +181,9 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
         }
         if (bytes > 0 && context.channel() instanceof Http2StreamChannel) {
             bytes += STREAM_BYTES;
+        } else if (wire.isPipelined()) {
+            // Zero unless the client has stopped reading. A large response has a budget of its own.
+            bytes += Math.min(context.channel().bytesBeforeWritable(), 2L * RequestBudget.SHORT_BYTES_MAX);
         }
         Optional<Access> access = waiting == null ? session.access() : waiting.access();
         Objects.requireNonNull(buffers)
@@ -461,6 +464,7 @@ final class RestConnection extends SimpleChannelInboundHandler<Object> implement
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         if (ctx.channel().isWritable()) {
             startNext();
+            reportBuffers();
         }
     }
 

@@ -70,7 +70,7 @@ public final class EventStream {
     private boolean isClosed;
     private boolean isKilled;
 
-    /** @param held a large message's part of the node's budget */
+    /** @param held the message's part of the node's budget */
     // It is never compared.
     @SuppressWarnings("ArrayRecordComponent")
     private record Queued(byte[] event, UnreadReplies.@Nullable Held held) {}
@@ -132,7 +132,7 @@ public final class EventStream {
     }
 
     private void sendMessage(byte[] event) {
-        if (!OpenEventStreams.isLarge(event)) {
+        if (!all.mustHold(event)) {
             send(event);
         } else if (admits(event)) {
             UnreadReplies.Held held = all.tryHold(database, event);

@@ -28,8 +28,8 @@ public final class OpenEventStreams {
 
     /**
      * Limit (http): Unread messages of a subscription | {QUEUED_BYTES_MAX}; {REDUCED_BYTES_MAX} while an event loop's
-     * clients have {TOTAL_QUEUED_BYTES_MAX} unread. A longer message needs room in the node's memory budget |
-     * They are dropped, and a final event says so
+     * clients have {TOTAL_QUEUED_BYTES_MAX} unread. Then each message, and otherwise a longer one, needs room in the
+     * node's memory budget | They are dropped, and a final event says so
      */
     private static final long QUEUED_BYTES_MAX = 8L << 20;
 
@@ -54,7 +54,7 @@ public final class OpenEventStreams {
     private final LinkedHashSet<EventStream> awaitingBudget = new LinkedHashSet<>();
     private boolean isWaking;
     private long queuedBytes;
-    // The part of them that is in large messages, which the node's budget counts separately.
+    // The part of them that is in held messages, which the node's budget counts separately.
     private long heldBytes;
     private long seconds;
     private boolean isTicking;
@@ -108,11 +108,12 @@ public final class OpenEventStreams {
         return seconds;
     }
 
-    static boolean isLarge(byte[] event) {
-        return event.length > REDUCED_BYTES_MAX;
+    /** Whether a message needs {@link #tryHold}. The reduced queues of thousands of streams could fill the heap. */
+    boolean mustHold(byte[] event) {
+        return event.length > REDUCED_BYTES_MAX || isExhausted();
     }
 
-    /** Counts a large message in the node's budget, once for all its subscribers. Null if there is no room. */
+    /** Counts a message in the node's budget, once for all its subscribers. Null if there is no room. */
     UnreadReplies.@Nullable Held tryHold(int database, byte[] event) {
         return loopContext
                 .unreadReplies()
@@ -127,8 +128,7 @@ public final class OpenEventStreams {
     void adjustQueued(long delta, boolean isHeld) {
         queuedBytes += delta;
         heldBytes += isHeld ? delta : 0;
-        // What exceeds the limit is in the reduced queues.
-        backlog.resize(Math.min(queuedBytes - heldBytes, TOTAL_QUEUED_BYTES_MAX));
+        backlog.resize(queuedBytes - heldBytes);
         wakeLater();
     }
 
