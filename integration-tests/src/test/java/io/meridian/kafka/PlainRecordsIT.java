@@ -39,7 +39,7 @@ class PlainRecordsIT {
     }
 
     private FetchedRecords fetch(String topic, long offset, FetchOptions options, int recordsMax) {
-        return inSession(session -> new RecordFetcher(session, wanted -> wanted)
+        return inSession(session -> new RecordFetcher(session, wanted -> wanted, _ -> {})
                         .fetch(List.of(FetchPosition.of(topic, 0, offset)), options, recordsMax))
                 .getFirst();
     }

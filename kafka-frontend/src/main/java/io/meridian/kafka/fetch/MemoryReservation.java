@@ -59,6 +59,15 @@ public final class MemoryReservation implements FetchMemory, AutoCloseable {
         return true;
     }
 
+    /** Reserves all of the bytes if the node has room for them, whatever the request already holds. Never waits. */
+    public boolean tryAdd(long bytes) {
+        boolean hasRoom = budget.nodeAdmits(database, bytes);
+        if (hasRoom) {
+            add(bytes);
+        }
+        return hasRoom;
+    }
+
     private boolean awaitRoom() {
         long deadlineNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
         while (!budget.hasRoom(database)) {

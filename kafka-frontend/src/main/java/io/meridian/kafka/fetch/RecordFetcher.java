@@ -11,9 +11,14 @@ import io.meridian.kafka.record.TopicRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.IntConsumer;
 
-/** Fetches records as a Kafka consumer would: decoded, from the position on, and without markers. */
-public record RecordFetcher(TopicSession session, FetchMemory memory) {
+/**
+ * Fetches records as a Kafka consumer would: decoded, from the position on, and without markers.
+ *
+ * @param largeRecord reserves for a compressed first record that exceeds the fetch's memory, or throws
+ */
+public record RecordFetcher(TopicSession session, FetchMemory memory, IntConsumer largeRecord) {
     /**
      * Returns an item for each position. The options' byte limit also applies to the decoded records, except for the
      * first one.
@@ -36,7 +41,7 @@ public record RecordFetcher(TopicSession session, FetchMemory memory) {
     }
 
     /** Decodes the partitions of one fetch until a limit is reached. */
-    private static final class Decoder {
+    private final class Decoder {
         private final boolean isCommittedOnly;
         private long leftBytes;
         private int leftRecords;
@@ -80,6 +85,9 @@ public record RecordFetcher(TopicSession session, FetchMemory memory) {
                     if (leftRecords <= 0 || (!isEmpty && cursor.size() > leftBytes)) {
                         leftRecords = 0;
                         return OptionalLong.of(cursor.offset());
+                    }
+                    if (cursor.size() > leftBytes && Batches.isCompressed(batch)) {
+                        largeRecord.accept(cursor.size());
                     }
                     records.add(cursor.read());
                     leftBytes -= records.getLast().bytes();

@@ -180,7 +180,10 @@ public final class ManagedRecords {
                     new Topic.Ref(query.topic, topic), query.partition, from, FETCH_BYTES_MAX, FetchPosition.NO_EPOCH);
             try (MemoryReservation memory =
                     new MemoryReservation(budget, session.access().databaseId(), 0, session.clock())) {
-                FetchedRecords fetched = new RecordFetcher(session, wantedBytes -> reserve(memory, wantedBytes))
+                FetchedRecords fetched = new RecordFetcher(
+                                session,
+                                wantedBytes -> reserve(memory, wantedBytes),
+                                bytes -> requireRoom(memory.tryAdd(bytes)))
                         .fetch(List.of(position), new FetchOptions(0, 1, FETCH_BYTES_MAX, true), query.limit)
                         .getFirst();
                 if (fetched.error() == Errors.OFFSET_OUT_OF_RANGE && fetched.startOffset() > from) {
@@ -215,10 +218,14 @@ public final class ManagedRecords {
     }
 
     private static int reserve(MemoryReservation memory, int wantedBytes) {
-        if (!memory.tryReserveAll(wantedBytes)) {
+        requireRoom(memory.tryReserveAll(wantedBytes));
+        return wantedBytes;
+    }
+
+    private static void requireRoom(boolean hasRoom) {
+        if (!hasRoom) {
             throw TopicManagement.tooManyRequests("too many pages of records are being read on this node");
         }
-        return wantedBytes;
     }
 
     /**

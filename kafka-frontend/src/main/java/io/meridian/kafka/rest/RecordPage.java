@@ -54,7 +54,7 @@ record RecordPage(List<PartitionOffset> positions, List<FetchedRecords> results)
                 .toList();
         return new RecordPage(
                 positions,
-                new RecordFetcher(call.session(), call::reserve)
+                new RecordFetcher(call.session(), call::reserve, call::reserveRecord)
                         .fetch(wanted, new FetchOptions(waitMillis, 1, BYTES_MAX, true), RECORDS_MAX));
     }
 

@@ -175,11 +175,22 @@ final class RestCall {
     /** See {@link FetchMemory}. It grants all that is wanted, or throws. */
     int reserve(int wantedBytes) {
         if (!memory.tryReserveAll((long) wantedBytes * COPIES)) {
-            throw new HttpException(
-                    HttpResponseStatus.TOO_MANY_REQUESTS,
-                    "too many responses with records are being prepared on this node");
+            throw noMemory();
         }
         return wantedBytes;
+    }
+
+    /** Reserves for one decoded record, its JSON and the copy of that, or throws. */
+    void reserveRecord(int bytes) {
+        if (!memory.tryAdd(2L * COPIES * bytes)) {
+            throw noMemory();
+        }
+    }
+
+    private static HttpException noMemory() {
+        return new HttpException(
+                HttpResponseStatus.TOO_MANY_REQUESTS,
+                "too many responses with records are being prepared on this node");
     }
 
     /** Replaces the reservation by one for bytes that are already in memory. */

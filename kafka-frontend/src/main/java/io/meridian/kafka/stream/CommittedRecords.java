@@ -45,7 +45,7 @@ final class CommittedRecords {
 
     CommittedRecords(TopicSession session, MemoryReservation memory, long timeoutMillis) {
         this.session = session;
-        this.fetcher = new RecordFetcher(session, this::reserve);
+        this.fetcher = new RecordFetcher(session, this::reserve, this::reserveRecord);
         this.memory = memory;
         this.deadlineNanos = session.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     }
@@ -56,6 +56,13 @@ final class CommittedRecords {
             throw new CommandException(BUSY);
         }
         return granted;
+    }
+
+    private void reserveRecord(int bytes) {
+        // The visitor gets a copy.
+        if (!memory.tryAdd(2L * bytes)) {
+            throw new CommandException(BUSY);
+        }
     }
 
     List<Bounds> boundsOf(List<PartitionKey> partitions) {
