@@ -17,20 +17,23 @@ import java.util.Map;
  */
 public final class HeavyHitters {
     /**
-     * Limit (diagnostics): {@code HOTKEYS}: tracked keys | Two tables of {KEYS_MAX} keys of up to {KEY_BYTES_MAX}, per
-     * database | The least used are dropped
+     * Limit (diagnostics): {@code HOTKEYS}: tracked keys | Two tables of {KEYS_MAX} keys of up to {KEY_BYTES_MAX}, and
+     * 1/{HEAP_DIVISOR} of the heap each, per database | The least used are dropped
      */
     private static final int KEYS_MAX = 4_096;
 
     private static final int KEY_BYTES_MAX = 4_096;
 
+    private static final int HEAP_DIVISOR = 512;
+
+    private final long bytesMax = Runtime.getRuntime().maxMemory() / HEAP_DIVISOR;
     private final int keysMax;
     private final int keyBytesMax;
     private final Map<Bytes, Long> shares = new HashMap<>();
+    private long keyBytes;
     private long total;
     private long attributed;
 
-    /** Creates a table of at most 16 MiB. */
     HeavyHitters() {
         this(KEYS_MAX, KEY_BYTES_MAX);
     }
@@ -53,18 +56,23 @@ public final class HeavyHitters {
             return;
         }
         if (shares.computeIfPresent(key, (_, share) -> share + amount) == null) {
-            if (shares.size() == keysMax) {
+            if (shares.size() == keysMax || keyBytes > bytesMax) {
                 evictLowerHalf();
             }
             shares.put(key.copy(), amount);
+            keyBytes += key.length();
         }
     }
 
     private void evictLowerHalf() {
-        long median =
-                shares.values().stream().sorted().skip(keysMax / 2).findFirst().orElseThrow();
+        long median = shares.values().stream()
+                .sorted()
+                .skip(shares.size() / 2)
+                .findFirst()
+                .orElseThrow();
         shares.replaceAll((_, share) -> share - median);
         shares.values().removeIf(share -> share <= 0);
+        keyBytes = shares.keySet().stream().mapToLong(Bytes::length).sum();
     }
 
     public Usage usage(int count) {

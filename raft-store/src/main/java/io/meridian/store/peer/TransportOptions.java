@@ -28,22 +28,32 @@ public record TransportOptions(
         Duration keepAliveTimeout) {
     private static final int MIB = 1 << 20;
     /**
-     * Limit (peers): Raft stream; unacknowledged entries for one remote node's learners | {QUEUED_BYTES_MAX} each | The
-     * call fails, and Raft retries
+     * Limit (peers): Raft stream; unacknowledged entries for one remote node's learners | 1/{HEAP_DIVISOR} of the
+     * heap each, at most {QUEUED_BYTES_MAX}; a larger message goes alone | The call fails, and Raft retries
      */
     private static final long QUEUED_BYTES_MAX = 128L * MIB;
+
+    private static final int HEAP_DIVISOR = 16;
 
     private static final Duration SILENCE = Duration.ofSeconds(5);
 
     public static TransportOptions defaults() {
         return new TransportOptions(
                 72 * MIB,
-                QUEUED_BYTES_MAX,
+                Math.min(QUEUED_BYTES_MAX, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR),
                 Duration.ofSeconds(5),
                 SILENCE,
                 Duration.ofMillis(50),
                 Duration.ofSeconds(2),
                 Duration.ofSeconds(10),
                 Duration.ofSeconds(5));
+    }
+
+    /**
+     * The bytes of replies that are queued on one stream. Exceeding them ends the stream, so a small heap leaves room
+     * for the snapshot chunks of several groups.
+     */
+    public long replyBytesMax() {
+        return Math.min(QUEUED_BYTES_MAX, 4 * queuedBytesMax);
     }
 }

@@ -85,7 +85,7 @@ final class InboundStream implements StreamObserver<RaftFrame>, Connection {
         this.regions = regions;
         this.listener = listener;
         this.replies = replies;
-        this.writer = new FrameWriter(replies, options.queuedBytesMax(), false, counters);
+        this.writer = new FrameWriter(replies, options.replyBytesMax(), false, counters);
         this.reader = new FrameReader(options.messageBytesMax(), counters);
         replies.setOnReadyHandler(writer::drain);
         replies.setOnCancelHandler(() -> ended("the caller is gone"));
