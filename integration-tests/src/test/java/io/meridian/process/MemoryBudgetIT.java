@@ -13,6 +13,9 @@ import io.meridian.testkit.Configs;
 import io.meridian.testkit.Ports;
 import io.meridian.testkit.ServerProcess;
 import io.meridian.testkit.SourceTree;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import java.io.BufferedOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -27,9 +30,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -40,6 +46,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -71,12 +83,15 @@ final class MemoryBudgetIT {
     private static final String FILL =
             "for i = 1, 10 do redis.call('SETRANGE', ARGV[1] .. ':' .. i, 100000, 'x') end return 1";
 
+    private static final String TOO_LARGE = "-(BUSY|OOM|ERR .*(limit|max|large|long)).*";
+
     private static final Pattern STARTED = Pattern.compile(" has started: .*");
 
     @TempDir
     private Path folder;
 
     private final Queue<Socket> idle = new ConcurrentLinkedQueue<>();
+    private final int kafkaPort = Ports.next();
 
     @Test
     void theNodeSurvivesAndServesAQuietNeighbour() throws Exception {
@@ -260,12 +275,7 @@ final class MemoryBudgetIT {
         try (ServerProcess node = start();
                 Client client = client(node, "a")) {
             for (int i = 0; i < 60; i++) {
-                Socket socket = connect(address(node, " REST"));
-                socket.getOutputStream()
-                        .write("GET /subscribe/c%d HTTP/1.1\r\nHost: node\r\nAuthorization: Bearer %s\r\n\r\n"
-                                .formatted(i, tokenOf("a"))
-                                .getBytes(StandardCharsets.UTF_8));
-                assertThat(readLine(socket.getInputStream())).isEqualTo("HTTP/1.1 200 OK");
+                subscribe(address(node, " REST"), "a", "c" + i);
                 assertDoneOrBusy(Client.text(client.send(Bytes.of("PUBLISH"), Bytes.of("c" + i), LARGE_BYTES)));
             }
 
@@ -275,6 +285,193 @@ final class MemoryBudgetIT {
         } finally {
             closeIdle();
         }
+    }
+
+    /** Each of these loads takes many times the bytes that its client sends. */
+    @Test
+    void smallRequestsThatExpandCannotExhaustTheHeap() throws Exception {
+        sendToFullNode(List.of(
+                MemoryBudgetIT::readIndentedDocuments,
+                MemoryBudgetIT::sendLongPathsAndPatterns,
+                MemoryBudgetIT::reuseGraphqlVariables,
+                this::readCompressedRecord));
+    }
+
+    @Test
+    void thousandsOfUnreadEventStreamsCannotExhaustTheHeap() throws Exception {
+        try (ServerProcess node = start();
+                Client client = client(node, "a")) {
+            fill(node, "quiet");
+
+            for (int i = 0; i < 20; i++) {
+                // With two event loops, this puts all streams on one, whose own limit leaves room in the budget.
+                var _ = connect(address(node, " REST"));
+                leaveEventStreamsUnread(connect(address(node, " REST")), client, "a");
+            }
+
+            closeIdle();
+            Await.until("the budget to be released", () -> metric(node, "meridian_memory_budget_used_bytes") == 0);
+        } finally {
+            closeIdle();
+        }
+    }
+
+    private interface Load {
+        void send(ServerProcess node, String database) throws Exception;
+    }
+
+    /** Has several databases send all the loads at once to a node whose keys are near the limit. */
+    private void sendToFullNode(List<Load> loads) throws Exception {
+        try (ServerProcess node = start();
+                ExecutorService threads = Executors.newCachedThreadPool()) {
+            fill(node, "quiet");
+            List<Callable<String>> clients = new ArrayList<>();
+            for (String database : NOISY) {
+                loads.forEach(load -> clients.add(() -> {
+                    load.send(node, database);
+                    return database;
+                }));
+            }
+
+            List<Future<String>> results = threads.invokeAll(clients);
+
+            assertThat(node.log().lines().filter(line -> line.contains("OutOfMemoryError")))
+                    .isEmpty();
+            for (Future<?> each : results) {
+                var _ = each.get();
+            }
+            closeIdle();
+            Await.until("the budget to be released", () -> metric(node, "meridian_memory_budget_used_bytes") == 0);
+        } finally {
+            closeIdle();
+        }
+    }
+
+    /** Each read and each transaction has a reply of 60 MB. */
+    private static void readIndentedDocuments(ServerProcess node, String database) {
+        List<String> transaction = Stream.of(
+                        List.of("MULTI"),
+                        Collections.nCopies(120, "JSON.GET j INDENT " + "x".repeat(8_000)),
+                        List.of("EXEC"))
+                .flatMap(List::stream)
+                .toList();
+        try (Client client = client(node, database)) {
+            assertThat(client.run("JSON.SET j $ [" + "0,".repeat(59) + "0]")).isEqualTo("OK");
+            for (int i = 0; i < ROUNDS; i++) {
+                assertThat(send(client, "JSON.GET", "j", "INDENT", " ".repeat(1 << 20)))
+                        .matches(TOO_LARGE);
+                assertThat(client.pipeline(transaction)).hasSameSizeAs(transaction);
+            }
+        }
+    }
+
+    private static void sendLongPathsAndPatterns(ServerProcess node, String database) {
+        // Parsed, each takes 20 to 34 times its length.
+        String path = " $[?(" + ("@" + ".a".repeat(200) + "||").repeat(2_500) + "@)]";
+        String glob = "[z]".repeat(340_000);
+        try (Client client = client(node, database)) {
+            assertThat(client.run("JSON.GET none" + path.repeat(9))).isEqualTo(client.run("GET none"));
+            assertThat(client.run("ARGREP none - +" + (" GLOB " + glob).repeat(9)))
+                    .matches("\\[\\]|" + TOO_LARGE);
+            assertThat(client.pipeline(Collections.nCopies(10, "SCAN 0 MATCH " + glob)))
+                    .noneMatch(reply -> reply.startsWith("-"));
+        }
+    }
+
+    private static void reuseGraphqlVariables(ServerProcess node, String database) {
+        String fields = IntStream.range(0, 4)
+                .mapToObj(i -> "f" + i + ": redisSet(key: \\\"k\\\", value: $v)")
+                .collect(Collectors.joining(" "));
+        String body = "{\"query\": \"mutation($v: String!) { %s }\", \"variables\": {\"v\": \"%s\"}}"
+                .formatted(fields, "v".repeat(1 << 20));
+        HttpRequest request = HttpRequest.newBuilder(uri(node, " REST", "/graphql"))
+                .header("Authorization", "Bearer " + tokenOf(database))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(body))
+                .build();
+        try (HttpClient http = newHttpClient()) {
+            Stream.generate(() -> http.sendAsync(request, HttpResponse.BodyHandlers.ofString()))
+                    .limit(4)
+                    .toList()
+                    .forEach(response -> assertDoneOrBusy(response.join().body()));
+        }
+    }
+
+    private void readCompressedRecord(ServerProcess node, String database) throws Exception {
+        String login = "%s required username=\"%s\" password=\"%s\";"
+                .formatted(PlainLoginModule.class.getName(), database, tokenOf(database));
+        Map<String, Object> settings = new HashMap<>(Map.of("bootstrap.servers", "127.0.0.1:" + kafkaPort));
+        settings.putAll(
+                Map.of("security.protocol", "SASL_PLAINTEXT", "sasl.mechanism", "PLAIN", "sasl.jaas.config", login));
+        try (Admin admin = Admin.create(settings)) {
+            admin.createTopics(List.of(new NewTopic("t", 1, (short) 1))).all().get();
+        }
+        settings.putAll(Map.of("compression.type", "gzip", "max.request.size", 20 << 20));
+        try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+            var _ = producer.send(new ProducerRecord<>("t", new byte[15 << 20])).get();
+        }
+        InetSocketAddress address = address(node, " REST");
+        List<Socket> readers = new ArrayList<>();
+        for (int i = 0; i < 15; i++) {
+            readers.add(get(address, database, "/xrange/topic:t:0/-/%2B"));
+        }
+        for (Socket reader : readers) {
+            assertThat(readLine(reader.getInputStream())).matches("HTTP/1.1 (200|4..) .*");
+            reader.close();
+        }
+    }
+
+    /** Uses HTTP/2 with a window of zero, because a socket's buffer would take the messages. */
+    private static void leaveEventStreamsUnread(Socket socket, Client client, String database) throws IOException {
+        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
+        out.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
+        writeFrame(out, Http2FrameTypes.SETTINGS, 0, 0, "\0\4\0\0\0\0");
+        for (int i = 0; i < 90; i++) {
+            String channel = "c" + socket.getLocalPort() + "-" + i;
+            // Header fields as literals of HPACK. The flags end the headers and the request.
+            String headers = Stream.of(
+                            List.of(":method", "GET"),
+                            List.of(":scheme", "http"),
+                            List.of(":authority", "node"),
+                            List.of(":path", "/subscribe/" + channel),
+                            List.of("authorization", "Bearer " + tokenOf(database)))
+                    .map(field -> field.stream()
+                            .map(text -> (char) text.length() + text)
+                            .collect(Collectors.joining("", "\0", "")))
+                    .collect(Collectors.joining());
+            writeFrame(out, Http2FrameTypes.HEADERS, 5, 2 * i + 1, headers);
+            Await.until(
+                    "the subscription",
+                    () -> client.run("PUBSUB CHANNELS " + channel).contains(channel));
+            assertDoneOrBusy(send(client, "PUBLISH", channel, "m".repeat(250_000)));
+        }
+    }
+
+    private static void writeFrame(DataOutputStream out, byte type, int flags, int stream, String payload)
+            throws IOException {
+        out.writeInt(payload.length() << Byte.SIZE | type);
+        out.writeByte(flags);
+        out.writeInt(stream);
+        out.writeBytes(payload);
+        out.flush();
+    }
+
+    private void subscribe(InetSocketAddress address, String database, String channel) throws IOException {
+        assertThat(readLine(get(address, database, "/subscribe/" + channel).getInputStream()))
+                .isEqualTo("HTTP/1.1 200 OK");
+    }
+
+    private Socket get(InetSocketAddress address, String database, String path) throws IOException {
+        Socket socket = connect(address);
+        socket.getOutputStream()
+                .write("GET %s HTTP/1.1\r\nHost: node\r\nAuthorization: Bearer %s\r\n\r\n"
+                        .formatted(path, tokenOf(database))
+                        .getBytes(StandardCharsets.UTF_8));
+        return socket;
+    }
+
+    private static String send(Client client, String... words) {
+        return Client.text(client.send(Stream.of(words).map(Bytes::of).toArray(Bytes[]::new)));
     }
 
     @Test
@@ -436,6 +633,7 @@ final class MemoryBudgetIT {
                 .append(Configs.singleNode("us-1", folder.resolve("data"))
                         .replace("us: {nodes:", "us: {groups: " + groups + ", nodes:")
                         .replace("127.0.0.1:7400", peer)
+                        .replace("listen: {", "listen: {kafka: \"127.0.0.1:" + kafkaPort + "\", ")
                         .replace("peer: \"127.0.0.1:0", "peer: \"" + peer));
         for (String database : List.of("quiet", "a", "b", "c", "d")) {
             yaml.append("  %s: {home: us, users: {default: {token: %s}}}\n".formatted(database, tokenOf(database)));

@@ -22,19 +22,20 @@ final class HeapLedger {
     private static final Pattern CONSTANT = Pattern.compile("(?:long|int) ([A-Z_]*BYTES[A-Z_]*_MAX) =");
     private static final long UNDECLARED_BYTES_MIN = 1 << 20;
     private static final Pattern LINE = Pattern.compile("(\\w+): (.+?) = (.+)");
-    private static final Pattern CLASS = Pattern.compile("keys|elsewhere|(budget|reserve|peak|within) .+");
+    private static final Pattern CLASS = Pattern.compile("keys|elsewhere|(budget|reserve|peak|rare|within) .+");
 
     /** The multipliers that the operator or the machine chooses, for three nodes with two cores each. */
     private static final Map<String, Long> SMALLEST_CLUSTER = Map.of(
             "peers", 2L,
             // A region's group and the metadata group.
             "groups", 2L,
+            "cores", 2L,
             "loops", 2L,
             // The threads for long reads.
             "readers", 3L,
-            // The event loops, the appliers, and the 16 threads that long reads and slow searches may have together.
-            "threads", 20L,
-            // Monitors and samples of the console.
+            // The event loops, the appliers, and the threads for long reads. Further threads run only searches.
+            "threads", 7L,
+            // Monitors and samples of the console, and recordings of HOTKEYS.
             "tasks", 16L,
             // Connections that fill a buffer for which ClientBuffers does not account.
             "stalled", 1_000L);
@@ -152,7 +153,7 @@ final class HeapLedger {
     /**
      * Adds up the expressions of one class, for a node with these settings.
      *
-     * @param word {@code reserve} or {@code peak}
+     * @param word {@code reserve}, {@code peak} or {@code rare}
      */
     long sum(String word, long heapBytes, long keyBytes, Limits settings) {
         Map<String, Long> names = new HashMap<>(SMALLEST_CLUSTER);

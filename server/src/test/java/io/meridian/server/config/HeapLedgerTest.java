@@ -17,6 +17,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Adds up what a node's byte limits allow at once, and compares that with the heaps that the manual supports. */
 final class HeapLedgerTest {
@@ -85,16 +87,18 @@ final class HeapLedgerTest {
         }
     }
 
-    @Test
-    void theManualStatesTheSumOfThePeaks() throws ConfigException {
+    @ParameterizedTest
+    @CsvSource({"peak, Clients can reach", "rare, A stalled peer"})
+    void theManualStatesTheSumOfThePeaks(String kind, String start) throws ConfigException {
         long heap = NodeBudget.HEAP_BYTES_MIN;
 
-        long peaks = LEDGER.sum("peak", heap, SupportedHeaps.keyBytesMax(heap), defaults());
+        long peaks = LEDGER.sum(kind, heap, SupportedHeaps.keyBytesMax(heap), defaults());
 
-        assertThat(MANUAL.lines().filter(line -> line.contains("peaks add up to")))
+        assertThat(MANUAL.lines().filter(line -> line.startsWith(start)))
                 .singleElement()
                 .asString()
-                .contains("add up to " + Math.ceilDiv(peaks, 1L << 30) + " GiB");
+                .as("%d MiB", peaks / MIB)
+                .contains("add up to " + Math.ceilDiv(10 * peaks, 1L << 30) / 10.0 + " GiB");
     }
 
     @Test
