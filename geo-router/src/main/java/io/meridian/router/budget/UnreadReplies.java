@@ -60,7 +60,7 @@ public final class UnreadReplies {
             if (--clients == 0) {
                 held.remove(key);
                 if (isBorrowed) {
-                    node.repay(database, bytes);
+                    node.repay(Use.REPLIES, database, bytes);
                 } else {
                     node.release(Use.REPLIES, database, bytes);
                 }
@@ -77,7 +77,7 @@ public final class UnreadReplies {
             boolean isKept = mayKeep(database, bytes, loss);
             if (isKept) {
                 node.acquire(Use.REPLIES, database, bytes);
-            } else if (loss != Loss.PERMANENT || !node.tryBorrow(database, bytes)) {
+            } else if (loss != Loss.PERMANENT || !node.tryBorrow(Use.REPLIES, database, bytes, 0)) {
                 return null;
             }
             known = new Held(key, database, bytes, !isKept);

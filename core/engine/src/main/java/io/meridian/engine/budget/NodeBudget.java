@@ -2,7 +2,9 @@
 package io.meridian.engine.budget;
 
 import io.meridian.engine.DatabaseIds;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -78,13 +80,16 @@ public final class NodeBudget {
     private final Holdings all = new Holdings();
     private final long[] refusals = new long[Use.values().length];
     private final Map<Integer, Long> loans = new HashMap<>();
-    private long lentBytes;
+    private final Holdings lent = new Holdings();
     private long lastingBytes;
     // The sums of the little holdings. They are separate, so that lasting ones cannot use up the reserve.
     private long littleBriefBytes;
     private long littleLastingBytes;
     private long keyBytesMax;
     private long stateBytes;
+
+    /** What one database holds of one use. */
+    public record Holder(int database, Use use, long bytes) {}
 
     private static final class Holdings {
         static final Holdings NONE = new Holdings();
@@ -158,11 +163,25 @@ public final class NodeBudget {
 
     /** Includes what is {@linkplain #tryBorrow borrowed}. */
     public synchronized long used() {
-        return all.bytes + lentBytes;
+        return all.bytes + lent.bytes;
     }
 
     public synchronized long used(Use use) {
-        return all.byUse[use.ordinal()] + (use == Use.REPLIES ? lentBytes : 0);
+        return all.byUse[use.ordinal()] + lent.byUse[use.ordinal()];
+    }
+
+    /** Who holds the budget, in no order. Borrowed heap is not part of it. */
+    public synchronized List<Holder> holders() {
+        List<Holder> holders = new ArrayList<>();
+        Use[] uses = Use.values();
+        databases.forEach((database, held) -> {
+            for (Use use : uses) {
+                if (held.byUse[use.ordinal()] > 0) {
+                    holders.add(new Holder(database, use, held.byUse[use.ordinal()]));
+                }
+            }
+        });
+        return holders;
     }
 
     /** What the state and all requests leave of the heap that they may fill together. It may be negative. */
@@ -182,7 +201,11 @@ public final class NodeBudget {
 
     /** Acquires the bytes if the rules allow it; otherwise acquires nothing and returns false. */
     public synchronized boolean tryAcquire(Use use, int database, long bytes) {
-        if (bytes > 0 && !hasRoom(use, database, bytes)) {
+        return counted(use, tryAcquireUncounted(use, database, bytes));
+    }
+
+    synchronized boolean tryAcquireUncounted(Use use, int database, long bytes) {
+        if (bytes > 0 && !fits(use, holdingsOf(database), bytes)) {
             return false;
         }
         acquire(use, database, bytes);
@@ -214,34 +237,30 @@ public final class NodeBudget {
     }
 
     /**
-     * Lends heap that the keys do not use, for a reply that the budget does not keep and that must not be lost. It
-     * takes nothing from the shares of other databases, and a database gets at most as much as remains.
+     * Lends heap that the keys do not use, for a large query, or a reply that must not be lost. It takes nothing from
+     * the shares of other databases, and a database gets at most as much as remains.
      *
+     * @param marginBytes unused heap that is not lent
      * @return whether the bytes are lent; the caller must then {@link #repay} them
      */
-    public boolean tryBorrow(int database, long bytes) {
-        return tryBorrow(database, bytes, 0);
-    }
-
-    /** The same, but as if the heap were smaller by a margin. */
-    public synchronized boolean tryBorrow(int database, long bytes, long marginBytes) {
+    public synchronized boolean tryBorrow(Use use, int database, long bytes, long marginBytes) {
         int owner = DatabaseIds.ownerOf(database);
         long freeBytes = heapBesideState() - marginBytes - Math.max(bytesMax, all.bytes) - bytes;
         if (loans.getOrDefault(owner, 0L) + bytes > freeBytes) {
             return false;
         }
-        repay(database, -bytes);
+        repay(use, database, -bytes);
         return true;
     }
 
-    public synchronized void repay(int database, long bytes) {
+    public synchronized void repay(Use use, int database, long bytes) {
         loans.merge(DatabaseIds.ownerOf(database), -bytes, (held, more) -> held + more == 0 ? null : held + more);
-        lentBytes -= bytes;
+        lent.add(use, -bytes);
         resize();
     }
 
     private long heapBesideState() {
-        return heapBytes / 100 * WITH_STATE_PERCENT_MAX - stateBytes - lentBytes;
+        return heapBytes / 100 * WITH_STATE_PERCENT_MAX - stateBytes - lent.bytes;
     }
 
     private boolean counted(Use use, boolean isGranted) {

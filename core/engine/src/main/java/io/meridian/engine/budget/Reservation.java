@@ -29,11 +29,23 @@ public final class Reservation implements AutoCloseable {
 
     /** Adds the bytes if the node has room for them; otherwise adds nothing and returns false. */
     public boolean tryCharge(long more) {
+        return tryCharge(more, true);
+    }
+
+    /** Like {@link #tryCharge}, but a failure is no refusal, because the caller has another source of memory. */
+    public boolean tryChargeUncounted(long more) {
+        return tryCharge(more, false);
+    }
+
+    private boolean tryCharge(long more, boolean countsRefusal) {
         if (more > drawnBytes - bytes) {
             // Capped, so that an estimate near Long.MAX_VALUE is refused instead of overflowing.
             long missing = Math.min(more, Long.MAX_VALUE / 2) - (drawnBytes - bytes);
             long step = Math.max(missing, STEP_BYTES);
-            if (!budget.tryAcquire(use, database, step)) {
+            boolean isAcquired = countsRefusal
+                    ? budget.tryAcquire(use, database, step)
+                    : budget.tryAcquireUncounted(use, database, step);
+            if (!isAcquired) {
                 return false;
             }
             drawnBytes += step;

@@ -83,10 +83,11 @@ public final class QueryBudget implements AutoCloseable {
             return;
         }
         checkDeadline();
-        if (borrowedBytes == 0 && memory.tryCharge(bytes)) {
+        if (borrowedBytes == 0 && memory.tryChargeUncounted(bytes)) {
             return;
         }
-        if (bytes <= node.databaseBytesMax() - borrowedBytes && node.tryBorrow(database, bytes, MARGIN_BYTES)) {
+        if (bytes <= node.databaseBytesMax() - borrowedBytes
+                && node.tryBorrow(Use.QUERIES, database, bytes, MARGIN_BYTES)) {
             borrowedBytes += bytes;
         } else {
             memory.charge(bytes);
@@ -97,7 +98,7 @@ public final class QueryBudget implements AutoCloseable {
     private long repay(long bytes) {
         long repaid = Math.min(bytes, borrowedBytes);
         if (repaid > 0) {
-            node.repay(database, repaid);
+            node.repay(Use.QUERIES, database, repaid);
             borrowedBytes -= repaid;
         }
         return repaid;

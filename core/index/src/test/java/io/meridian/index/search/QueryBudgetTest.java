@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meridian.engine.budget.NodeBudget;
+import io.meridian.engine.budget.Use;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,30 @@ final class QueryBudgetTest {
             query.keepInCursor(64 * MIB).close();
         }
         assertThat(node.used()).isZero();
+    }
+
+    @Test
+    void borrowedMemoryCountsAsAQuerysAndOnlyAnErrorAsARefusal() {
+        NodeBudget node = NodeBudget.ofHeap(1024 * MIB);
+        try (QueryBudget query = queryOn(node)) {
+            charge(query, 170 * MIB);
+            assertThat(List.of(node.used(Use.QUERIES), node.used(Use.REPLIES), node.refusals(Use.QUERIES)))
+                    .containsExactly(170 * MIB, 0L, 0L);
+
+            assertThatThrownBy(() -> query.charge(20 * MIB)).hasMessageStartingWith("OOM");
+            assertThat(node.refusals(Use.QUERIES)).isOne();
+        }
+        assertThat(node.used(Use.QUERIES)).isZero();
+    }
+
+    @Test
+    void queriesOfManyDatabasesTogetherLeaveTheMargin() {
+        NodeBudget node = NodeBudget.ofHeap(1024 * MIB);
+        for (int database = 1; database <= 50; database++) {
+            QueryBudget query = new QueryBudget(node, database, () -> 0, Duration.ZERO);
+            assertThatThrownBy(() -> charge(query, 200 * MIB)).hasMessageMatching("(OOM|BUSY) .*");
+        }
+        assertThat(node.used()).isBetween(400 * MIB, 500 * MIB);
     }
 
     @Test
