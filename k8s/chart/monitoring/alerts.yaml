@@ -102,6 +102,16 @@ groups:
         annotations:
           summary: Database {{ $labels.database }} has filled its share of the memory of {{ $labels.instance }}, and gets OOM.
           runbook_url: docs/runbooks.md#a-big-key
+      # A request that is too large by itself is refused too, so the budget must also be in use.
+      - alert: MeridianMemoryBudgetExhausted
+        expr: >-
+          sum without (use) (rate(meridian_memory_budget_refusals_total[5m])) > 0
+          and sum without (use) (meridian_memory_budget_used_bytes) > meridian_memory_budget_limit_bytes / 3
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The memory budget of {{ $labels.instance }} keeps running out, so large requests wait or get BUSY.
+          runbook_url: docs/runbooks.md#when-something-is-wrong
       - alert: MeridianProcessorBusy
         expr: process_cpu_usage > 0.9 and on (job, instance) meridian_node
         for: 15m

@@ -249,6 +249,27 @@ tests:
               summary: Database shop has filled its share of the memory of a, and gets OOM.
               runbook_url: docs/runbooks.md#a-big-key
 
+  - name: cursors exhaust the memory budget of a; b refuses requests that are too large; c refuses none
+    input_series:
+      - {series: 'meridian_memory_budget_limit_bytes{instance="a"}', values: 100x20}
+      - {series: 'meridian_memory_budget_used_bytes{instance="a", use="cursors"}', values: 60x20}
+      - {series: 'meridian_memory_budget_refusals_total{instance="a", use="queries"}', values: 0+1x20}
+      - {series: 'meridian_memory_budget_limit_bytes{instance="b"}', values: 100x20}
+      - {series: 'meridian_memory_budget_used_bytes{instance="b", use="indexes"}', values: 5x20}
+      - {series: 'meridian_memory_budget_refusals_total{instance="b", use="queries"}', values: 0+1x20}
+      - {series: 'meridian_memory_budget_limit_bytes{instance="c"}', values: 100x20}
+      - {series: 'meridian_memory_budget_used_bytes{instance="c", use="cursors"}', values: 60x20}
+      - {series: 'meridian_memory_budget_refusals_total{instance="c", use="queries"}', values: 7x20}
+    alert_rule_test:
+      - {alertname: MeridianMemoryBudgetExhausted, eval_time: 9m, exp_alerts: []}
+      - alertname: MeridianMemoryBudgetExhausted
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations:
+              summary: The memory budget of a keeps running out, so large requests wait or get BUSY.
+              runbook_url: docs/runbooks.md#when-something-is-wrong
+
   - name: a node is busy, and so is a process that is not a node
     input_series:
       - {series: 'meridian_node{instance="a", cluster="shop", region="us", node="a"}', values: 1x60}

@@ -13,6 +13,7 @@ import io.meridian.control.doctor.SegmentCheck;
 import io.meridian.control.doctor.TimeCheck;
 import io.meridian.management.signin.SignInConfig;
 import io.meridian.metadata.Catalog;
+import io.meridian.metadata.Database;
 import io.meridian.router.audit.Audit;
 import io.meridian.router.trace.Tracer;
 import io.meridian.server.config.NodeConfig;
@@ -21,6 +22,7 @@ import io.meridian.store.Store;
 import io.meridian.time.NodeClock;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The audit log, tracer and doctor, which outlive a restart of {@link Serving}. */
 public record Observability(Audit audit, Optional<Tracer> tracer, Doctor doctor) {
@@ -47,7 +49,11 @@ public record Observability(Audit audit, Optional<Tracer> tracer, Doctor doctor)
         doctor.check("the clock", () -> MachineChecks.clock(store));
         doctor.check("the groups' clocks", () -> ClockOffsetCheck.findings(store));
         doctor.check("memory", () -> MachineChecks.memory(store, catalog.databases()));
-        doctor.reportMemory(() -> FairShareCheck.finding(store, catalog));
+        doctor.reportMemory(() -> Stream.of(
+                        FairShareCheck.finding(store, catalog),
+                        serving.budgetCheck().finding(id -> catalog.find(id).map(Database::name)))
+                .flatMap(Optional::stream)
+                .toList());
         doctor.check("clients", () -> LoadChecks.commands(serving.router()));
         doctor.check(
                 "big keys",

@@ -5,6 +5,7 @@ import io.meridian.control.controller.Discovery;
 import io.meridian.control.controller.MetadataClient;
 import io.meridian.control.controller.MetadataLoader;
 import io.meridian.control.controller.MetadataService;
+import io.meridian.control.doctor.MemoryBudgetCheck;
 import io.meridian.control.identity.BootstrapMarker;
 import io.meridian.control.move.Mover;
 import io.meridian.engine.Bytes;
@@ -73,6 +74,7 @@ public final class Serving implements AutoCloseable {
     private final Environment environment;
     private final LiveLimits limits;
     private final NodeBudget budget;
+    private final MemoryBudgetCheck budgetCheck;
     private final Components components = new Components();
     private volatile boolean isServing;
     private final PersistentChannels channels;
@@ -106,6 +108,7 @@ public final class Serving implements AutoCloseable {
         this.environment = Environment.of(shared.clock());
         this.limits = new LiveLimits(config, shared.heapBytes(), shared.nodes());
         this.budget = new NodeBudget(shared.heapBytes(), limits.memoryBytes(), shared.nodes());
+        this.budgetCheck = new MemoryBudgetCheck(budget, clock::nanos);
         limits.onMemory(rules -> budget.keyBytesMax(rules.bytesMax()));
         CompletableFuture<SavedRecords> records = SavedRecords.loadInBackground(config.data());
         PeerSetup setup = PeerSetup.of(config, found.topology().digest(), certificates, shared);
@@ -192,12 +195,10 @@ public final class Serving implements AutoCloseable {
                     SAMPLE_MILLIS,
                     "bounding the buffers of clients",
                     () -> router.clientBuffers().unusedKeyBytes(limits.memoryBytes() - store.memoryBytes()));
-            Components.every(
-                    timer,
-                    SAMPLE_MILLIS,
-                    "sizing the memory budget",
-                    () -> budget.stateBytes(
-                            store.memoryBytes() + store.walkMemory().keptBytes()));
+            Components.every(timer, SAMPLE_MILLIS, "sizing the memory budget", () -> {
+                budget.stateBytes(store.memoryBytes() + store.walkMemory().keptBytes());
+                budgetCheck.sample();
+            });
             this.mover = components.add("mover", new Mover(store, router, metadata.moves()));
             Components.every(timer, IDLE_MILLIS, "maintaining connections and moves", this::tick);
             // A separate thread, because the disk may hang and the other timer has deadlines to keep.
@@ -223,6 +224,10 @@ public final class Serving implements AutoCloseable {
             close();
             throw failed;
         }
+    }
+
+    MemoryBudgetCheck budgetCheck() {
+        return budgetCheck;
     }
 
     /** The node's clock. */

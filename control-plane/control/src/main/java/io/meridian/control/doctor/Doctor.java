@@ -30,7 +30,6 @@ import io.meridian.time.NodeClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -67,7 +66,7 @@ public final class Doctor {
     // Null while the node starts or stops.
     private volatile @Nullable EdgeRegistry edges;
 
-    private volatile Supplier<Optional<Finding>> memory = Optional::empty;
+    private volatile Supplier<List<Finding>> memory = List::of;
     private volatile Supplier<List<Database>> databases = List::of;
     private volatile String signInRules = "";
 
@@ -119,10 +118,10 @@ public final class Doctor {
         edges = registry;
     }
 
-    /** Registers the check of memory shares, which must not block: it is also part of the cluster's status. */
-    public void reportMemory(Supplier<Optional<Finding>> check) {
+    /** Registers the check of memory shares, which must not block: the cluster's status has its first finding. */
+    public void reportMemory(Supplier<List<Finding>> check) {
         memory = check;
-        check("memory shares", () -> check.get().stream().toList());
+        check("memory shares", check::get);
     }
 
     /** Registers the operations and answers other nodes until the result is closed. */
@@ -145,7 +144,7 @@ public final class Doctor {
             attached = null;
             edges = null;
             databases = List::of;
-            memory = Optional::empty;
+            memory = List::of;
             checks.clear();
         };
     }
@@ -238,7 +237,8 @@ public final class Doctor {
         return report.setVersion(version)
                 .setLevelKnown(vitals.levels().known())
                 .setLevelAllowed(vitals.levels().allowed())
-                .setMemoryProblem(memory.get().map(Finding::problem).orElse(""))
+                .setMemoryProblem(
+                        memory.get().stream().findFirst().map(Finding::problem).orElse(""))
                 .setSignInRules(signInRules)
                 .setDiskHangs(vitals.diskHangs())
                 .build();
