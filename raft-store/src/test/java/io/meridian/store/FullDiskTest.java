@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Replicas on a disk that fills up. */
 final class FullDiskTest {
     private static final int VALUE_BYTES = 64 << 10;
+    private static final int APPENDED_BYTES = 4 << 20;
     /** More than fits on any of these disks. */
     static final int WRITES_MAX = 8_000;
 
@@ -68,27 +69,48 @@ final class FullDiskTest {
         }
     }
 
-    /** Another program uses the last bytes before the store notices. */
+    /** Without a reserve, the log's write is the first to meet the full disk, as when another program is quick. */
     @Test
-    @Tag("long")
-    void aSoleVoterWithoutSpaceStopsAndReturnsWithAllAcknowledgedWrites() throws Exception {
-        try (SmallDisk disk = SmallDisk.mount(directory.resolve("disk"), 160);
+    void aSoleVoterWhoseLogMeetsAFullDiskServesReadsAndResumes() throws Exception {
+        try (SmallDisk disk = SmallDisk.mount(directory.resolve("disk"), 64);
                 StoreCluster cluster = new StoreCluster(disk.folder(), List.of("a"), List.of())) {
             cluster.startAll();
             Replica leader = cluster.leader();
             TestClient client = new TestClient();
-            write(client, leader, 0, 100);
-            disk.fill(2 * SmallDisk.MIB);
+            assertThat(write(client, leader, 0, 10)).isEqualTo(10);
+            // The entry's first write fits, and its second one does so only in part.
+            disk.fill(3 * SmallDisk.MIB / 2);
 
-            int acknowledged = 100 + write(client, leader, 100, WRITES_MAX);
+            CompletableFuture<Result> waiting = appendUntilItWaits(client, leader);
 
-            assertThat(acknowledged).isLessThan(WRITES_MAX);
-            Await.until("it has stopped", () -> leader.status().problem().isPresent());
-            assertThat(TestClient.get(client.send(leader, "SET late x")))
-                    .isInstanceOfSatisfying(
-                            Result.Failed.class,
-                            failed -> assertThat(failed.outcome()).isEqualTo(Outcome.NOT_APPLIED));
+            assertThat(TestClient.newest(leader, "STRLEN k9")).isEqualTo(new Reply.Int(VALUE_BYTES));
+            assertThat(waiting).isNotDone();
+            disk.free();
+            assertThat(TestClient.get(waiting)).isInstanceOf(Result.Applied.class);
+            client.run(cluster, "SET after x");
             cluster.stop("a");
+            Replica again = cluster.start("a").replica();
+            Await.until("it leads", again::isLeader);
+            assertAllThere(again, 10);
+            assertThat(TestClient.newest(again, "STRLEN long")).isEqualTo(new Reply.Int(APPENDED_BYTES));
+            assertThat(TestClient.newest(again, "GET after")).isEqualTo(Reply.Bulk.of("x"));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aSoleVoterThatWaitsForSpaceShutsDownAndReturnsWithAllAcknowledgedWrites() throws Exception {
+        try (SmallDisk disk = SmallDisk.mount(directory.resolve("disk"), 160);
+                StoreCluster cluster = new StoreCluster(disk.folder(), List.of("a"), List.of())) {
+            cluster.startAll();
+            TestClient client = new TestClient();
+            assertThat(write(client, cluster.leader(), 0, 100)).isEqualTo(100);
+            disk.fill(2 * SmallDisk.MIB);
+            CompletableFuture<Result> waiting = appendUntilItWaits(client, cluster.leader());
+
+            cluster.stop("a");
+
+            assertThat(TestClient.get(waiting)).isInstanceOf(Result.Failed.class);
             disk.fill(0);
             // It could not persist a new term, so it waits.
             Replica again;
@@ -102,39 +124,53 @@ final class FullDiskTest {
             disk.free();
 
             Await.until("it leads", again::isLeader);
-            assertAllThere(again, acknowledged);
-            assertThat(TestClient.newest(again, "GET late")).isEqualTo(Reply.NIL);
+            assertAllThere(again, 100);
+            assertThat(TestClient.newest(again, "GET long")).isEqualTo(Reply.NIL);
             assertThat(TestClient.get(client.send(again, "SET after x"))).isInstanceOf(Result.Applied.class);
         }
     }
 
+    /** It can write neither its log nor the next leader's term. */
     @Test
     @Tag("long")
     void aGroupContinuesWithoutAFullVoterAndTakesItBack() throws Exception {
         try (SmallDisk disk = SmallDisk.mount(directory.resolve("a"), 160);
                 StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of())) {
-            cluster.tuning(cluster.tuning().withElectionTimeoutMillis(3_000));
+            cluster.tuning(cluster.tuning().withElectionTimeoutMillis(1_000));
             // A follower might notice the lack of space in time, and merely reject entries.
             cluster.prefer("a");
             cluster.startAll();
             cluster.lead("a");
             TestClient client = new TestClient();
             Replica full = cluster.replica("a");
-            disk.fill(2 * SmallDisk.MIB);
+            disk.fill(0);
 
-            int acknowledged = 0;
-            while (full.status().problem().isEmpty() && acknowledged < WRITES_MAX) {
-                TestClient.untilApplied(cluster::leader, set(client, acknowledged++));
-            }
+            assertThat(TestClient.get(appendUntilItWaits(client, full))).isInstanceOf(Result.Applied.class);
 
-            assertThat(full.status().problem()).isPresent();
-            TestClient.untilApplied(cluster::leader, set(client, acknowledged++));
-            cluster.stop("a");
+            Await.until("another voter leads", () -> !cluster.leaderName().equals("a"));
+            TestClient.untilApplied(cluster::leader, set(client, 0));
             disk.free();
-            Replica again = cluster.start("a").replica();
-            Await.until("it serves", again::isServing);
             cluster.awaitEqualDigests();
-            assertAllThere(cluster.leader(), acknowledged);
+            assertThat(full.status().problem()).isEmpty();
+            // From now on every write needs the voter that was full.
+            cluster.stop(cluster.leaderName().equals("b") ? "c" : "b");
+            TestClient.untilApplied(cluster::leader, set(client, 1));
+            assertAllThere(cluster.leader(), 2);
+            assertThat(TestClient.newest(full, "STRLEN long")).isEqualTo(new Reply.Int(APPENDED_BYTES));
+        }
+    }
+
+    /** Submits a write that does not fit, and returns once the leader's log has met the full disk. */
+    private static CompletableFuture<Result> appendUntilItWaits(TestClient client, Replica leader) {
+        Args append = Args.of(List.of(Bytes.of("APPEND"), Bytes.of("long"), Bytes.of(new byte[APPENDED_BYTES])));
+        try (LoggedLines lines = new LoggedLines(Level.WARN)) {
+            CompletableFuture<Result> result = TestClient.submit(leader, client.batch(List.of(append)));
+            Await.until(
+                    "the write fails",
+                    () -> leader.hasFailed()
+                            || !lines.containing("waits for disk space").isEmpty());
+            assertThat(leader.status().problem()).isEmpty();
+            return result;
         }
     }
 

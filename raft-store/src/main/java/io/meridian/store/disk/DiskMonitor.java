@@ -33,7 +33,8 @@ public final class DiskMonitor {
      */
     public void checkForHang(long writingNanos) {
         long timeout = HANGING_TIMEOUTS * 1_000_000L * options.tuning().electionTimeoutMillis();
-        boolean isHanging = hangDetector.isHanging(writingNanos, timeout, nodeClock.nanos());
+        // On a full disk a write waits for space. That is reported already, and says nothing about the device.
+        boolean isHanging = hangDetector.isHanging(disk.isExhausted() ? 0 : writingNanos, timeout, nodeClock.nanos());
         if (isHanging != disk.isHanging()) {
             disk.setHanging(isHanging, nodeClock.nanos());
             LOG.warn(

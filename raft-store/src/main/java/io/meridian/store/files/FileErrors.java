@@ -23,14 +23,20 @@ public final class FileErrors {
     /** Appended to the reason when a replica stops on a failed write, since it does not recover on its own. */
     public static final String RESTART = "; free space or fix the disk, then restart the node";
 
-    /** The same on Linux, macOS and the BSDs. */
+    // The same on Linux, macOS and the BSDs.
     private static final int EIO = 5;
+    private static final int ENOSPC = 28;
 
     private FileErrors() {}
 
     /** Whether the device has failed ({@code EIO}), as at a bad sector. Java reports only the C library's text. */
     public static boolean isDeviceError(IOException failed) {
         return String.valueOf(failed.getMessage()).endsWith(textOf(EIO));
+    }
+
+    /** Whether the disk is full ({@code ENOSPC}). */
+    public static boolean isDiskFull(IOException failed) {
+        return String.valueOf(failed.getMessage()).endsWith(textOf(ENOSPC));
     }
 
     /** The C library's text for an error number, in the language of the process. */

@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  * A replica's current term and vote, in one small checksummed file.
  *
  * <p>JRaft's own file has no checksum: one flipped bit changes the term or the candidate, and the replica votes twice.
- * After a failed write nothing more is written until the next start, so no vote is cast either: JRaft continues in a
- * term that was not persisted, and would persist a vote under the wrong term. Called under the lock of JRaft's node.
+ * Once a write has failed for good, nothing more is written until the next start, so no vote is cast either: JRaft
+ * continues in a term that was not persisted, and would persist a vote under the wrong term. Called under the lock of
+ * JRaft's node.
  */
 public class VoteFile implements RaftMetaStorage {
     public static final String NAME = "vote";
@@ -135,7 +136,7 @@ public class VoteFile implements RaftMetaStorage {
         }
         recording.begin();
         try {
-            file.write(Map.of(
+            writeRetrying(Map.of(
                     TERM, Long.toString(nextTerm), CANDIDATE, nextCandidate.isEmpty() ? "" : nextCandidate.toString()));
             return true;
         } catch (IOException | RuntimeException | Error failed) {
@@ -153,5 +154,24 @@ public class VoteFile implements RaftMetaStorage {
         } finally {
             recording.end();
         }
+    }
+
+    /** Each attempt writes and syncs a whole new file. */
+    private void writeRetrying(Map<String, String> values) throws IOException {
+        while (true) {
+            try {
+                file.write(values);
+                return;
+            } catch (IOException failed) {
+                if (!awaitRetry(failed)) {
+                    throw failed;
+                }
+            }
+        }
+    }
+
+    /** Whether a failed write should be repeated. If so, blocks until it is time for that. */
+    protected boolean awaitRetry(IOException failed) {
+        return false;
     }
 }

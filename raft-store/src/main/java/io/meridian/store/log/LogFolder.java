@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,34 +31,48 @@ import org.slf4j.LoggerFactory;
  * explicit sync: with {@code O_DSYNC} instead, ext4 before Linux 6.7 can lose the end of a file that has grown. Reads
  * use the page cache, whose read-ahead helps a replica that is catching up; Linux invalidates the pages that a write
  * changes.
+ *
+ * <p>A failed sync is never repeated on its own, because Linux may have dropped the data. The write before it is
+ * repeated too, and it holds every byte of the file that was not synced yet.
  */
 final class LogFolder implements LogDisk {
     private static final Logger LOG = LoggerFactory.getLogger(LogFolder.class);
 
     private final Path folder;
     private final Optional<OpenOption> direct;
+    private final Predicate<IOException> shouldRetry;
     // Kept open, so that reads work even when clients have used up the process's file descriptors. Not channels, which
     // close for all threads when one is interrupted.
     private final Map<String, RandomAccessFile> readers = new ConcurrentHashMap<>();
     private volatile boolean isClosed;
 
-    private LogFolder(Path folder, Optional<OpenOption> direct) {
+    private LogFolder(Path folder, Optional<OpenOption> direct, Predicate<IOException> shouldRetry) {
         this.folder = folder;
         this.direct = direct;
+        this.shouldRetry = shouldRetry;
+    }
+
+    private interface Attempt<T> {
+        T make() throws IOException;
     }
 
     /** Opens the folder, creating it if necessary. */
     static LogFolder open(Path folder) throws IOException {
+        return open(folder, _ -> false);
+    }
+
+    /** @param shouldRetry whether to repeat a failed creation, write or rename of a file; may block */
+    static LogFolder open(Path folder, Predicate<IOException> shouldRetry) throws IOException {
         Files.createDirectories(folder);
         Folders.sync(folder.toAbsolutePath().resolve(".."));
         boolean isDirect = System.getProperty("os.name").equals("Linux")
                 && BLOCK_BYTES % Files.getFileStore(folder).getBlockSize() == 0;
-        return new LogFolder(folder, isDirect ? directOption() : Optional.empty());
+        return new LogFolder(folder, isDirect ? directOption() : Optional.empty(), shouldRetry);
     }
 
     /** Opens the folder as on a system without direct I/O. */
     static LogFolder throughPageCache(Path folder) {
-        return new LogFolder(folder, Optional.empty());
+        return new LogFolder(folder, Optional.empty(), _ -> false);
     }
 
     /** Looked up by name: it lives in a JDK module that the compiler warns about, and that a runtime may lack. */
@@ -138,7 +153,7 @@ final class LogFolder implements LogDisk {
 
     @Override
     public Output create(String name) throws IOException {
-        FileChannel channel = openToWrite(folder.resolve(name));
+        FileChannel channel = retrying(() -> openToWrite(folder.resolve(name)));
         try {
             var _ = reader(name);
         } catch (IOException failed) {
@@ -160,14 +175,37 @@ final class LogFolder implements LogDisk {
         return FileChannel.open(file, CREATE, TRUNCATE_EXISTING, WRITE);
     }
 
-    private record Synced(FileChannel file) implements Output {
+    private <T> T retrying(Attempt<T> attempt) throws IOException {
+        while (true) {
+            try {
+                return attempt.make();
+            } catch (IOException failed) {
+                if (!shouldRetry.test(failed)) {
+                    throw failed;
+                }
+            }
+        }
+    }
+
+    private final class Synced implements Output {
+        private final FileChannel file;
+
+        Synced(FileChannel file) {
+            this.file = file;
+        }
+
         @Override
         public void write(ByteBuffer blocks, long position) throws IOException {
-            long at = position;
-            while (blocks.hasRemaining()) {
-                at += file.write(blocks, at);
-            }
-            file.force(false);
+            int start = blocks.position();
+            var _ = retrying(() -> {
+                blocks.position(start);
+                long at = position;
+                while (blocks.hasRemaining()) {
+                    at += file.write(blocks, at);
+                }
+                file.force(false);
+                return true;
+            });
         }
 
         @Override
@@ -185,7 +223,7 @@ final class LogFolder implements LogDisk {
 
     @Override
     public void rename(String from, String to) throws IOException {
-        Files.move(folder.resolve(from), folder.resolve(to), StandardCopyOption.ATOMIC_MOVE);
+        var _ = retrying(() -> Files.move(folder.resolve(from), folder.resolve(to), StandardCopyOption.ATOMIC_MOVE));
         forget(from);
         forget(to);
     }

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,10 +108,16 @@ public final class SegmentLog implements Closeable {
      * @throws IOException with a message for the operator, also if a file is missing or damaged
      */
     public static SegmentLog open(Path folder, Consumer<LogRecord> onRaftEntry) throws IOException {
+        return open(folder, _ -> false, onRaftEntry);
+    }
+
+    /** Like {@link #open(Path, Consumer)}, but repeats a failed write while the predicate, which may block, holds. */
+    public static SegmentLog open(Path folder, Predicate<IOException> shouldRetry, Consumer<LogRecord> onRaftEntry)
+            throws IOException {
         // Deleting gigabytes is slow, and appends must not wait for it.
         Executor remover =
                 task -> Thread.ofPlatform().daemon().name("meridian-store-log").start(task);
-        LogDisk disk = LogFolder.open(folder);
+        LogDisk disk = LogFolder.open(folder, shouldRetry);
         try {
             return open(disk, SEGMENT_BYTES, remover, onRaftEntry);
         } catch (IOException unusable) {

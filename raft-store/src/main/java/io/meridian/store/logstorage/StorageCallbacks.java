@@ -30,6 +30,11 @@ public interface StorageCallbacks {
     /** Reports how long it took to write entries to the log and sync them. */
     default void synced(long nanos) {}
 
+    /** Whether a failed write of the log or the vote should be repeated. If so, blocks until it is time for that. */
+    default boolean awaitRetry(IOException failed) {
+        return false;
+    }
+
     /** Reports why the log cannot be opened. The replica's start fails next. */
     default void openFailed(String reason) {}
 

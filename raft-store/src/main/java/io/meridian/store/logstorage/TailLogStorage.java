@@ -101,7 +101,7 @@ public final class TailLogStorage implements LogStorage {
     @Override
     public boolean init(LogStorageOptions options) {
         try {
-            log = SegmentLog.open(folder, record -> {
+            log = SegmentLog.open(folder, callbacks::awaitRetry, record -> {
                 LogEntry entry = LogEntryCodec.entryOf(record);
                 if (entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION) {
                     options.getConfigurationManager().add(LogEntryCodec.membersOf(entry));

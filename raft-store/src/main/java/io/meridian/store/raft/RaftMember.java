@@ -15,6 +15,7 @@ import io.meridian.store.common.ReplicaCounters;
 import io.meridian.store.common.StoreContext;
 import io.meridian.store.common.StoreTuning;
 import io.meridian.store.files.DiskSpace;
+import io.meridian.store.files.FileErrors;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.files.VoteFile;
@@ -64,6 +65,9 @@ public final class RaftMember implements Supplier<Node> {
     /** How long a restart waits for the applier on a full disk. */
     private static final long STOP_MILLIS = 1_000;
 
+    /** The pause before a write that met a full disk is repeated. */
+    private static final long RETRY_NANOS = 100_000_000;
+
     private final String group;
     private final StoreTuning tuning;
     private final String raftName;
@@ -90,6 +94,8 @@ public final class RaftMember implements Supplier<Node> {
     // Whether the log had entries when Raft was last stopped for a restart.
     private volatile boolean hadEntries;
     private volatile @Nullable Freeze freeze;
+    // When a write of the log or the vote last met a full disk; 0 if never.
+    private volatile long diskFullNanos;
 
     private record Freeze(long epoch, long untilNanos) {}
 
@@ -268,6 +274,12 @@ public final class RaftMember implements Supplier<Node> {
                         .desired()
                         .voters()
                         .equals(List.of(transport.self().node()));
+    }
+
+    /** Whether a write of the log or the vote is waiting for disk space, or was a moment ago. */
+    private boolean isWaitingForSpace() {
+        long last = diskFullNanos;
+        return last != 0 && clock.nanos() - last < 10 * RETRY_NANOS;
     }
 
     /** Like {@link #start}, but does nothing while the disk lacks the space for that. */
@@ -477,13 +489,18 @@ public final class RaftMember implements Supplier<Node> {
      * unless the applier is waiting for disk space.
      *
      * @return false, with nothing changed, if the replica is closed, paused or stopped
-     * @throws IOException if the change fails; Raft is then stopped, and may be started again
+     * @throws IOException if the change fails; Raft is then stopped, and may be started again. Also, with nothing
+     *     changed, while a write of the log or the vote is waiting for disk space
      */
     public boolean restart(FolderChange change) throws StoreException, IOException {
         lifecycle.lock();
         try {
             if (isClosed || state.failure() != null || state.isPaused()) {
                 return false;
+            }
+            if (isWaitingForSpace()) {
+                // Stopping Raft would fail that write, and so stop the replica for good.
+                throw new IOException("its disk is full");
             }
             if (isStarted) {
                 stopWithoutAwaitingSpace();
@@ -638,12 +655,9 @@ public final class RaftMember implements Supplier<Node> {
 
     /** Shuts the replica down permanently; blocks until the log is closed. */
     public void stop() {
-        lifecycle.lock();
-        try {
-            isClosed = true;
-        } finally {
-            lifecycle.unlock();
-        }
+        // Set first, because a write that is waiting for disk space may hold the lock.
+        isClosed = true;
+        beginShutdown();
         shutDown();
     }
 
@@ -727,6 +741,23 @@ public final class RaftMember implements Supplier<Node> {
         @Override
         public void synced(long nanos) {
             counters.syncMicros().add(nanos / 1_000);
+        }
+
+        /**
+         * Another program can fill the disk faster than {@link DiskSpace} refuses writes. To Raft the wait is a slow
+         * write. It ends with Raft, whose start and shutdown must not depend on free space.
+         */
+        @Override
+        public boolean awaitRetry(IOException failed) {
+            if (!isStarted || isClosed || state.failure() != null || !FileErrors.isDiskFull(failed)) {
+                return false;
+            }
+            if (!isWaitingForSpace()) {
+                LOG.warn("group {}: this node waits for disk space to write its log or its vote", group);
+            }
+            diskFullNanos = clock.nanos() | 1;
+            clock.park(RETRY_NANOS);
+            return true;
         }
 
         @Override

@@ -188,6 +188,11 @@ public final class RaftStorage extends DefaultJRaftServiceFactory {
         }
 
         @Override
+        protected boolean awaitRetry(IOException failed) {
+            return callbacks.awaitRetry(failed);
+        }
+
+        @Override
         public boolean setTerm(long next) {
             term = next;
             return super.setTerm(next);

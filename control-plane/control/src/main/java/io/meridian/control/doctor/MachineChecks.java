@@ -80,7 +80,7 @@ public final class MachineChecks {
                 "only " + size(freeBytes) + " of its disk are free" + effect,
                 "Enlarge the disk, or delete other files from it, but nothing in the data directory. "
                         + "Deleting keys frees nothing until a new snapshot fits into the free space. "
-                        + "The node resumes automatically, unless it is also reported as replica-stopped."));
+                        + "The node resumes automatically."));
     }
 
     /** Times a few synced writes in the data directory, because an idle node performs none to measure. */
