@@ -3,9 +3,12 @@ package io.meridian.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import io.meridian.engine.Reply;
 import io.meridian.store.common.Membership;
+import io.meridian.store.files.SmallDisk;
 import io.meridian.store.memory.MemoryPauses;
+import io.meridian.store.transport.LoggedLines;
 import io.meridian.testkit.Await;
 import io.meridian.testkit.Suite;
 import java.nio.file.Path;
@@ -14,11 +17,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** While node b is down, group x is emptied and group y is filled; b returns while x is unreachable. */
+/** Node b has learners of groups x and y, and too little memory for all of its replicas. */
 final class MemoryPauseTest {
     private static final long HEAP_BYTES = 12_000_000;
     private static final int KEYS = 60;
@@ -56,6 +60,7 @@ final class MemoryPauseTest {
                 () -> TestClient.read(replica, "DBSIZE").equals(Reply.Int.of(keys)));
     }
 
+    /** While b is down, group x is emptied and group y is filled; b returns while x is unreachable. */
     @ParameterizedTest(name = "y sends a snapshot: {0}")
     @MethodSource("logCuts")
     @Tag("scaled")
@@ -94,6 +99,43 @@ final class MemoryPauseTest {
                         Await.until("equal digests", () -> resumed.digest().equals(leader.digest()));
                     }
                 }
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aLearnerThatIsPausedWhileItsLogWaitsForSpaceResumes() throws Exception {
+        try (SmallDisk disk = SmallDisk.mount(directory.resolve("b"), 64);
+                StoreCluster cluster = new StoreCluster(directory, List.of("x"), List.of("b"));
+                LoggedLines lines = new LoggedLines(Level.WARN)) {
+            cluster.tuning(cluster.tuning().withMemoryBytesMax(HEAP_BYTES * 60 / 100));
+            try (StoreCluster.Opened x = cluster.open("x");
+                    StoreCluster.Opened b = cluster.open("b")) {
+                b.store().walkMemory().heapBytes(HEAP_BYTES);
+                Replica leader = x.store().start(X);
+                Replica learner = b.store().start(X);
+                Replica own = b.store().start(OWN);
+                run(own, "SET own 1");
+                fill(leader);
+                awaitKeys(learner, KEYS);
+                // Enough for the learner to accept entries, but not for the zeros that its log preallocates.
+                disk.fill(48 << 10);
+                Await.until("its log waits", () -> {
+                    run(leader, "SET padding " + "x".repeat(4_000));
+                    return !lines.containing("waits for disk space").isEmpty();
+                });
+
+                // The voter grows, and the learner must make room.
+                b.store().walkMemory().heapBytes(HEAP_BYTES / 2);
+                run(own, "SETRANGE own 400000 x");
+
+                Await.until("it holds nothing", () -> learner.memoryBytes() == 0);
+                assertThat(learner.status().problem()).isEmpty();
+                disk.free();
+                b.store().walkMemory().heapBytes(2 * HEAP_BYTES);
+                awaitKeys(learner, KEYS + 1);
+                Await.until("equal digests", () -> learner.digest().equals(leader.digest()));
             }
         }
     }

@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
+import com.alipay.sofa.jraft.entity.EnumOutter.ErrorType;
 import com.alipay.sofa.jraft.entity.LeaderChangeContext;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RaftError;
@@ -335,6 +336,18 @@ public final class Applier extends StateMachineAdapter {
         fail(reason, null);
     }
 
+    /**
+     * Stops the replica because its log or its vote has failed, unless it is paused. A pause fails a write that is
+     * waiting for disk space; the files are opened again afterwards, as after a crash. Any thread.
+     */
+    void storageFailed(String reason, @Nullable Throwable cause) {
+        if (state.isPaused()) {
+            LOG.warn("group {}: its paused replica will open its files again: {}", group, reason);
+        } else {
+            fail(reason, cause);
+        }
+    }
+
     private void fail(String reason, @Nullable Throwable cause) {
         if (state.stop(reason)) {
             LOG.error("the replica of group {} has stopped: {}", group, reason, cause);
@@ -346,7 +359,13 @@ public final class Applier extends StateMachineAdapter {
     @Override
     public void onError(RaftException error) {
         String known = explanation;
-        fail(known == null ? "Raft stopped it: " + error.getStatus().getErrorMsg() : known, error);
+        String reason = known == null ? "Raft stopped it: " + error.getStatus().getErrorMsg() : known;
+        if (known == null
+                && (error.getType() == ErrorType.ERROR_TYPE_LOG || error.getType() == ErrorType.ERROR_TYPE_META)) {
+            storageFailed(reason, error);
+        } else {
+            fail(reason, error);
+        }
     }
 
     @Override

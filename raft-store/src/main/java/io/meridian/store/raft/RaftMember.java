@@ -767,7 +767,7 @@ public final class RaftMember implements Supplier<Node> {
 
         @Override
         public void logFailed(String reason) {
-            applier.stop(reason);
+            applier.storageFailed(reason, null);
         }
     }
 }
