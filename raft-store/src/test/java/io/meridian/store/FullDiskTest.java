@@ -27,6 +27,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas on a disk that fills up. */
 final class FullDiskTest {
@@ -130,20 +132,21 @@ final class FullDiskTest {
         }
     }
 
-    /** It can write neither its log nor the next leader's term. */
-    @Test
+    /** It can write neither its log nor the next leader's term. Without a reserve, its disk counts as hanging. */
+    @ParameterizedTest(name = "a reserve of {0} bytes")
+    @ValueSource(longs = {0, SmallDisk.MIB})
     @Tag("long")
-    void aGroupContinuesWithoutAFullVoterAndTakesItBack() throws Exception {
+    void aGroupContinuesWithoutAFullVoterAndTakesItBack(long reserve) throws Exception {
         try (SmallDisk disk = SmallDisk.mount(directory.resolve("a"), 160);
                 StoreCluster cluster = new StoreCluster(directory, List.of("a", "b", "c"), List.of())) {
-            cluster.tuning(cluster.tuning().withElectionTimeoutMillis(1_000));
+            cluster.tuning(cluster.tuning().withElectionTimeoutMillis(1_000).withFreeBytesMin(reserve));
             // A follower might notice the lack of space in time, and merely reject entries.
             cluster.prefer("a");
             cluster.startAll();
             cluster.lead("a");
             TestClient client = new TestClient();
             Replica full = cluster.replica("a");
-            disk.fill(0);
+            disk.fill(3 * reserve);
 
             assertThat(TestClient.get(appendUntilItWaits(client, full))).isInstanceOf(Result.Applied.class);
 
