@@ -27,6 +27,9 @@ public final class FileErrors {
     private static final int EIO = 5;
     private static final int ENOSPC = 28;
 
+    // macOS and the BSDs share the other number.
+    private static final int EDQUOT = System.getProperty("os.name").equals("Linux") ? 122 : 69;
+
     private FileErrors() {}
 
     /** Whether the device has failed ({@code EIO}), as at a bad sector. Java reports only the C library's text. */
@@ -34,9 +37,10 @@ public final class FileErrors {
         return String.valueOf(failed.getMessage()).endsWith(textOf(EIO));
     }
 
-    /** Whether the disk is full ({@code ENOSPC}). */
+    /** Whether the disk is full ({@code ENOSPC}), or a quota on it is used up ({@code EDQUOT}). */
     public static boolean isDiskFull(IOException failed) {
-        return String.valueOf(failed.getMessage()).endsWith(textOf(ENOSPC));
+        String message = String.valueOf(failed.getMessage());
+        return message.endsWith(textOf(ENOSPC)) || message.endsWith(textOf(EDQUOT));
     }
 
     /** The C library's text for an error number, in the language of the process. */

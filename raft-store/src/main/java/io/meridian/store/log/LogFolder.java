@@ -160,7 +160,7 @@ final class LogFolder implements LogDisk {
             channel.close();
             throw failed;
         }
-        return new Synced(channel);
+        return new Synced(folder.resolve(name), channel);
     }
 
     private FileChannel openToWrite(Path file) throws IOException {
@@ -188,9 +188,11 @@ final class LogFolder implements LogDisk {
     }
 
     private final class Synced implements Output {
+        private final Path path;
         private final FileChannel file;
 
-        Synced(FileChannel file) {
+        Synced(Path path, FileChannel file) {
+            this.path = path;
             this.file = file;
         }
 
@@ -200,12 +202,31 @@ final class LogFolder implements LogDisk {
             var _ = retrying(() -> {
                 blocks.position(start);
                 long at = position;
-                while (blocks.hasRemaining()) {
-                    at += file.write(blocks, at);
+                try {
+                    while (blocks.hasRemaining()) {
+                        at += file.write(blocks, at);
+                    }
+                } catch (IOException failed) {
+                    extendTo(position + blocks.limit() - start, failed);
+                    throw failed;
                 }
                 file.force(false);
                 return true;
             });
+        }
+
+        /**
+         * Gives the file the length that a failed write would have, or the next start would take it for one that was
+         * cut short. The added zeros are a hole, which needs no space.
+         */
+        private void extendTo(long length, IOException failed) {
+            try (RandomAccessFile sparse = new RandomAccessFile(path.toFile(), "rw")) {
+                if (sparse.length() < length) {
+                    sparse.setLength(length);
+                }
+            } catch (IOException alsoFailed) {
+                failed.addSuppressed(alsoFailed);
+            }
         }
 
         @Override

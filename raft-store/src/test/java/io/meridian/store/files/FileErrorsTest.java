@@ -42,6 +42,15 @@ final class FileErrorsTest {
                 .isFalse();
     }
 
+    /** A quota does not limit root, so the C library's text stands in for a real failure. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aUsedUpQuotaCountsAsAFullDisk() {
+        assertThat(new IOException("No space left on device")).matches(FileErrors::isDiskFull);
+        assertThat(new IOException("vote.tmp: Disk quota exceeded")).matches(FileErrors::isDiskFull);
+        assertThat(FileErrors.isDiskFull(new IOException("Input/output error"))).isFalse();
+    }
+
     private static String messageOf(ThrowingCallable doing) {
         return FileErrors.text(catchThrowableOfType(IOException.class, doing));
     }

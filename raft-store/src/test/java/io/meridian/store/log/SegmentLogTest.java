@@ -26,6 +26,7 @@ import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
@@ -302,6 +303,26 @@ final class SegmentLogTest {
         assertThat(HexFormat.of().formatHex(disk.bytes(SegmentLog.MANIFEST), 0, 44))
                 .isEqualTo("cb8068e2" + "00000001" + "00000001" + "0000000000000001" + "0000000000000002"
                         + "0000000000000003" + "0000000000000004");
+    }
+
+    /** The append fails in its only write, or in the second of several, after which it cannot be complete. */
+    @ParameterizedTest
+    @CsvSource({"512, 256, 2", "4096, 1536, 0"})
+    void aWriteThatFitsOnlyInPartDoesNotLookLikeAFileCutShort(int entryKib, int freeKib, long brokenUpTo)
+            throws IOException {
+        try (SmallDisk small = SmallDisk.mount(directory.resolve("small"), 8)) {
+            try (SegmentLog log = SegmentLog.open(small.folder().resolve("log"), _ -> {})) {
+                log.append(List.of(record(1, 1, 10)));
+                small.fill((long) freeKib << 10);
+                assertThatThrownBy(() -> log.append(List.of(record(2, 1, entryKib << 10))))
+                        .hasMessageContaining("No space left");
+            }
+
+            try (SegmentLog log = SegmentLog.open(small.folder().resolve("log"), _ -> {})) {
+                assertThat(Records.all(log)).containsExactly(record(1, 1, 10));
+                assertThat(log.brokenUpTo()).isEqualTo(brokenUpTo);
+            }
+        }
     }
 
     @ParameterizedTest
