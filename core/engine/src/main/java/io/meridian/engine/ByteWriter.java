@@ -32,7 +32,12 @@ public final class ByteWriter {
      *     When it is called depends only on the limit and the data
      */
     public static ByteWriter chunked(int limit, Consumer<ByteWriter> whenFull) {
-        return new ByteWriter(Math.min(limit, 256), limit, whenFull);
+        return chunked(256, limit, whenFull);
+    }
+
+    /** Like {@link #chunked(int, Consumer)}, with an initial capacity. */
+    public static ByteWriter chunked(int capacity, int limit, Consumer<ByteWriter> whenFull) {
+        return new ByteWriter(Math.min(limit, capacity), limit, whenFull);
     }
 
     private ByteWriter(int capacity, int limit, @Nullable Consumer<ByteWriter> whenFull) {

@@ -27,6 +27,9 @@ public final class Glob {
     /** The maximum number of elements between the first and last star; each 64 cost one step per byte of text. */
     static final int MIDDLE_MAX = 256;
 
+    /** The most heap for a byte of a pattern, while it is compiled. */
+    static final int EXPANSION = 32;
+
     private static final int BYTES = 1 << Byte.SIZE;
     private static final int CASE_OFFSET = 'a' - 'A';
 
@@ -38,31 +41,37 @@ public final class Glob {
     // first matches every byte.
     private final BitSet sets = new BitSet();
     private int setsEnd = 2 * BYTES;
+    // If case is ignored, the class of each letter; 0 until it occurs.
+    private final int[] letterSets;
     private final boolean hasStar;
     // The range of elements between the first and last star; without a star it is empty and comes last.
     private final int middleFrom;
     private final int middleTo;
     private final @Nullable Middle middle;
 
-    private Glob(Bytes pattern, boolean ignoresCase) {
+    /** @param isCompiled false only checks the limits, and yields an unusable instance */
+    private Glob(Bytes pattern, boolean ignoresCase, boolean isCompiled) {
         if (pattern.length() > BYTES_MAX) {
             throw CommandException.limit("ERR pattern too long. Limit: " + BYTES_MAX + " bytes");
         }
         this.pattern = pattern;
         this.ignoresCase = ignoresCase;
+        this.letterSets = new int[ignoresCase ? 'z' - 'a' + 1 : 0];
         sets.set(BYTES, setsEnd);
-        int[] found = new int[pattern.length()];
+        int[] found = new int[isCompiled ? pattern.length() : 0];
         // Marks the elements that follow a star; the bit after the last element marks a trailing star.
         BitSet stars = new BitSet();
         int count = 0;
         for (int p = 0; p < pattern.length(); p = afterElement(p)) {
             if (pattern.at(p) == '*') {
                 stars.set(count);
-            } else {
+            } else if (isCompiled) {
                 found[count++] = element(p);
+            } else {
+                count++;
             }
         }
-        this.elements = Arrays.copyOf(found, count);
+        this.elements = isCompiled ? Arrays.copyOf(found, count) : found;
         this.hasStar = !stars.isEmpty();
         this.middleFrom = hasStar ? stars.nextSetBit(0) : count;
         this.middleTo = hasStar ? stars.length() - 1 : count;
@@ -70,21 +79,30 @@ public final class Glob {
             throw CommandException.limit(
                     "ERR pattern too long between its first and last star. Limit: " + MIDDLE_MAX + " characters");
         }
-        this.middle = middleFrom < middleTo ? new Middle(stars) : null;
+        this.middle = isCompiled && middleFrom < middleTo ? new Middle(stars) : null;
     }
 
     public static Glob of(Bytes pattern) {
-        return new Glob(pattern, false);
+        return new Glob(pattern, false, true);
     }
 
     /** Like {@link #of}, for a command that may wait before it runs. The pattern's bytes must not change. */
-    public static Supplier<Glob> ofArgument(Bytes pattern) {
-        return new Recomputed<>(() -> of(pattern))::get;
+    public static Recomputed<Glob> ofArgument(Bytes pattern) {
+        return ofArgument(pattern, false);
+    }
+
+    public static Recomputed<Glob> ofArgument(Bytes pattern, boolean ignoresCase) {
+        Supplier<Glob> compiler = () -> new Glob(pattern, ignoresCase, true);
+        if (pattern.length() <= Recomputed.EAGER_BYTES_MAX) {
+            return new Recomputed<>(compiler);
+        }
+        var _ = new Glob(pattern, ignoresCase, false);
+        return Recomputed.lazy((long) EXPANSION * pattern.length(), compiler);
     }
 
     /** Compiles a pattern that ignores the case of ASCII letters. */
     public static Glob ignoringCase(Bytes pattern) {
-        return new Glob(pattern, true);
+        return new Glob(pattern, true, true);
     }
 
     /** Whether a text matches. As in Redis, the empty text matches only the empty pattern, not even {@code *}. */
@@ -175,10 +193,13 @@ public final class Glob {
         if (!ignoresCase || lower(b) == upper(b)) {
             return b;
         }
-        int set = newSet();
-        accept(set, lower(b), lower(b));
-        accept(set, upper(b), upper(b));
-        return set;
+        int letter = lower(b) - 'a';
+        if (letterSets[letter] == 0) {
+            letterSets[letter] = newSet();
+            accept(letterSets[letter], lower(b), lower(b));
+            accept(letterSets[letter], upper(b), upper(b));
+        }
+        return letterSets[letter];
     }
 
     private int characterClass(int from) {

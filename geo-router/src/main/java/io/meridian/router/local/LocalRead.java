@@ -128,7 +128,7 @@ public record LocalRead(LongReads longReads, Replica replica, int database, int 
                 firstTry.misses.load(() -> completionExecutor.execute(this::start));
             } else if (completion.shouldContinue()) {
                 try {
-                    Query charged = charged();
+                    Query charged = charged(completionExecutor);
                     lockingExecutor(completion).execute(() -> readLong(charged));
                 } catch (RejectedExecutionException _) {
                     completion.failed("too many long queries are queued");
@@ -204,7 +204,7 @@ public record LocalRead(LongReads longReads, Replica replica, int database, int 
                         () -> newest(shortExecutor, completionExecutor, completion, wakes, loads + 1)));
             } else if (completion.shouldContinue()) {
                 readNewest(
-                        checked.wrap(charged(), false),
+                        checked.wrap(charged(completionExecutor), false),
                         lockingExecutor(completion),
                         completion,
                         (later, seen) -> completionExecutor.execute(() -> complete.with(later, seen)));
@@ -252,24 +252,40 @@ public record LocalRead(LongReads longReads, Replica replica, int database, int 
     }
 
     /** The query as it is queued for a long-read thread now. */
-    private Query charged() {
+    private Query charged(Executor completionExecutor) {
         long queuedNanos = longReads.environment().clock().nanos();
-        return keys -> longReads.isOverdue(database, queuedNanos) ? ScriptBudget.EXHAUSTED : runLong(keys);
+        return keys ->
+                longReads.isOverdue(database, queuedNanos) ? ScriptBudget.EXHAUSTED : runLong(keys, completionExecutor);
     }
 
     /** Runs a long query and charges its time. An Error becomes the reply, so that the client is always answered. */
-    private Reply runLong(KeyspaceView keys) {
+    private Reply runLong(KeyspaceView keys, Executor completionExecutor) {
         keys.scriptWork().limit(database, longReads.budgets().scriptSteps(database));
         long startNanos = longReads.environment().stopwatchNanos();
-        try (Reservation memory = longReads.memory().reserve(Use.SCRIPTS, database)) {
+        Reservation memory = longReads.memory().reserve(Use.SCRIPTS, database);
+        try {
             keys.scriptWork().drawMemoryFrom(memory);
             return query.on(keys);
         } catch (Error broken) {
             return Reply.Failure.internalError(broken);
         } finally {
+            releaseOnArrival(memory, completionExecutor);
             LockPause pause = keys.pause();
             long nanos = longReads.environment().stopwatchNanos() - startNanos;
             longReads.budgets().charge(replica, database, nanos - (pause == null ? 0 : pause.nanos()));
+        }
+    }
+
+    /** Counts a large reply until its event loop takes it. Otherwise replies would pile up before a busy loop. */
+    private static void releaseOnArrival(Reservation memory, Executor completionExecutor) {
+        if (memory.bytes() == 0) {
+            memory.close();
+            return;
+        }
+        try {
+            completionExecutor.execute(memory::close);
+        } catch (RejectedExecutionException _) {
+            memory.close();
         }
     }
 }

@@ -5,6 +5,7 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Glob;
+import io.meridian.engine.Recomputed;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Permissions;
@@ -264,12 +265,12 @@ public final class Subscriptions implements Session.PubSub {
 
     @Override
     public CompletableFuture<List<Bytes>> activeNames(Kind kind, @Nullable Bytes pattern) {
-        Glob wanted = pattern == null ? null : Glob.of(pattern.copy());
+        Recomputed<Glob> wanted = pattern == null ? null : Glob.ofArgument(pattern.copy());
         int database = clientState.databaseId();
         boolean hidesKeys = hidesKeyNames() && kind != Kind.PATTERN;
         CompletableFuture<NavigableSet<Bytes>> local = pubSub.query().visitAll(database, () -> {
             NavigableSet<Bytes> active = new TreeSet<>(registry.names(database, kind));
-            active.removeIf(name -> wanted != null && !wanted.matches(name));
+            active.removeIf(name -> wanted != null && !wanted.get().matches(name));
             return active;
         });
         return queryOtherNodes(SubscriberCommands.namesLine(context.self(), kind.toTopicKind(), pattern))

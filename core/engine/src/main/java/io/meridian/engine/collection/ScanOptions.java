@@ -7,6 +7,7 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Glob;
 import io.meridian.engine.Numbers;
+import io.meridian.engine.Recomputed;
 import io.meridian.engine.Reply;
 import io.meridian.engine.ReplyItems;
 import io.meridian.engine.command.Command.Query;
@@ -33,7 +34,7 @@ import java.util.regex.Pattern;
  * @param withTypes whether each key is followed by its type; an Upstash extension of SCAN that its clients use
  */
 public record ScanOptions(
-        Optional<Supplier<Glob>> match, long count, Optional<Bytes> type, boolean noValues, boolean withTypes) {
+        Optional<Recomputed<Glob>> match, long count, Optional<Bytes> type, boolean noValues, boolean withTypes) {
     /** What is being scanned, which determines the valid options. */
     public enum Target {
         KEYS,
@@ -95,7 +96,7 @@ public record ScanOptions(
 
     /** Parses MATCH and COUNT, plus TYPE and WITHTYPE for keys and NOVALUES for fields. The last occurrence wins. */
     public static ScanOptions parse(ArgReader words, Target scanned) {
-        Optional<Supplier<Glob>> match = Optional.empty();
+        Optional<Recomputed<Glob>> match = Optional.empty();
         Optional<Bytes> type = Optional.empty();
         long count = COUNT_DEFAULT;
         boolean noValues = false;
@@ -148,7 +149,7 @@ public record ScanOptions(
         if (match.isEmpty()) {
             return true;
         }
-        Glob glob = match.get().get();
+        Glob glob = match.get().get(keys::expectParsed);
         keys.chargeWork(glob.workUnits(name));
         return glob.matches(name);
     }

@@ -114,6 +114,9 @@ public interface KeyspaceView {
      */
     void expectMemory(long bytes);
 
+    /** Like {@link #expectMemory}, for a parsed argument. One is in use at a time, so only the largest counts. */
+    void expectParsed(long bytes);
+
     /** Declares that the amount of work cannot be predicted and will be charged as it happens, as for a script. */
     void expectUnboundedWork();
 

@@ -81,6 +81,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     private boolean suppressesKeyMiss;
     private long workUnits;
     private long expectedBytes;
+    private long parsedBytes;
     private int hits;
     private int misses;
     // The strings and keys that this view alone, and so one command, has handed out.
@@ -417,6 +418,14 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
         Reservation memory = scriptWork().memory();
         if (memory != null) {
             memory.charge(Math.clamp(DRAWN_BYTES_MAX - memory.bytes(), 0, bytes));
+        }
+    }
+
+    @Override
+    public void expectParsed(long bytes) {
+        if (bytes > root.parsedBytes) {
+            expectMemory(bytes - root.parsedBytes);
+            root.parsedBytes = bytes;
         }
     }
 

@@ -43,6 +43,7 @@ final class ReadMemoryTest {
         write("TS.MADD", i -> " series " + i + " 1");
         write("JSON.SET json $ [" + "0,".repeat(COUNT) + "0]", _ -> "");
         write("SET string ", _ -> "0123456789");
+        write("SET long ", _ -> "0123456789".repeat(5));
     }
 
     private void write(String start, IntFunction<String> each) {
@@ -64,6 +65,10 @@ final class ReadMemoryTest {
                 "ARGREP none - + GLOB " + "[a]".repeat(COUNT * 2),
                 "TS.RANGE series - +",
                 "JSON.RESP json",
+                "DUMP long",
+                "JSON.GET json $[" + "0,".repeat(COUNT) + "0].a",
+                "KEYS " + "[a]".repeat(COUNT * 2),
+                "SCAN 0 MATCH " + "[a]".repeat(COUNT * 2),
                 "JSON.GET json INDENT " + "x".repeat(50));
     }
 

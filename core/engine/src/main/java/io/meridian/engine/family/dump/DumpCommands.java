@@ -20,6 +20,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Mutation;
 import io.meridian.engine.command.Command.Query;
+import io.meridian.engine.family.hash.HashValue;
 import io.meridian.engine.family.list.ListValue;
 import io.meridian.engine.keyspace.Keyspace;
 import io.meridian.engine.keyspace.KeyspaceView;
@@ -49,6 +50,9 @@ public final class DumpCommands {
      * well it compresses.
      */
     private static final int ELEMENTS_MAX = 1 << 20;
+
+    /** A payload up to this length is encoded only once. */
+    private static final int UNMEASURED_BYTES = 256 << 10;
 
     /** The approximate size of an element, for estimating element counts from byte sizes. */
     private static final int ELEMENT_BYTES = 16;
@@ -85,9 +89,31 @@ public final class DumpCommands {
 
     private static Bytes payload(Value value, KeyspaceView keys) {
         keys.chargeWork(value.memoryBytes() / ELEMENT_BYTES);
-        ByteWriter out = ByteWriter.chunked((int) StringValue.BYTES_MAX, _ -> {
+        if (value instanceof HashValue hash && hash.nextFieldExpiry() != KeyspaceView.NEVER) {
+            // Skipping expired fields is charged as work, which a second pass would change for old log entries.
+            return payload(value, keys, Math.min(value.memoryBytes(), StringValue.BYTES_MAX));
+        }
+        // A long payload is measured first, so that it is counted before it is allocated, and its buffer never grows.
+        long[] measured = {0};
+        Bytes rest = payload(value, keys, ByteWriter.chunked(UNMEASURED_BYTES, full -> {
+            measured[0] += full.length();
+            full.clear();
+            if (measured[0] > StringValue.BYTES_MAX) {
+                throw new CommandException(TOO_LONG);
+            }
+        }));
+        // The writer asks for room for the longest form of a number.
+        return measured[0] == 0 ? rest : payload(value, keys, measured[0] + rest.length() + 2 * Long.BYTES);
+    }
+
+    private static Bytes payload(Value value, KeyspaceView keys, long capacity) {
+        keys.expectMemory(capacity);
+        return payload(value, keys, ByteWriter.chunked((int) capacity, (int) StringValue.BYTES_MAX, _ -> {
             throw new CommandException(TOO_LONG);
-        });
+        }));
+    }
+
+    private static Bytes payload(Value value, KeyspaceView keys, ByteWriter out) {
         int version = RdbValues.write(new RdbWriter(out), value, keys);
         Payload.seal(out, version);
         return out.toBytes();

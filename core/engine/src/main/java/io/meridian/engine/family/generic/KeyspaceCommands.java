@@ -17,6 +17,7 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Glob;
+import io.meridian.engine.Recomputed;
 import io.meridian.engine.Reply;
 import io.meridian.engine.ReplyItems;
 import io.meridian.engine.collection.ScanOptions;
@@ -39,7 +40,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiPredicate;
-import java.util.function.Supplier;
 
 /** Commands on a whole numbered database, or on all of them. */
 public final class KeyspaceCommands {
@@ -85,9 +85,9 @@ public final class KeyspaceCommands {
         Bytes pattern = args.bytesAt(1);
         // A lone star matches every key, including the empty key, which otherwise only the empty pattern matches.
         boolean matchesAll = pattern.length() == 1 && pattern.at(0) == '*';
-        Supplier<Glob> compiled = Glob.ofArgument(pattern);
+        Recomputed<Glob> compiled = Glob.ofArgument(pattern);
         return keys -> {
-            Glob glob = compiled.get();
+            Glob glob = compiled.get(keys::expectParsed);
             keys.chargeWork(keys.size());
             List<Reply> found = new ReplyItems();
             BiPredicate<Bytes, ValueType> collect = (key, value) -> {

@@ -58,7 +58,10 @@ public final class JsonReads {
         Bytes indent = Bytes.EMPTY;
         Bytes newline = Bytes.EMPTY;
         Bytes space = Bytes.EMPTY;
-        List<JsonPath> paths = new ArrayList<>();
+        // A parsed path takes many times its length, so of several only the texts are kept.
+        List<Bytes> paths = new ArrayList<>();
+        JsonPath last = JsonPath.ROOT;
+        boolean areLegacy = true;
         ArgReader reader = new ArgReader(args, 2);
         while (reader.hasNext()) {
             if (reader.take("INDENT")) {
@@ -72,16 +75,25 @@ public final class JsonReads {
             } else if (reader.take("NOESCAPE")) {
                 // Ignored, as in RedisJSON: non-ASCII characters are never escaped.
             } else {
-                paths.add(Documents.path(reader.next()));
+                paths.add(reader.next());
+                last = Documents.path(paths.getLast());
+                areLegacy &= last.isLegacy();
             }
         }
-        if (paths.isEmpty()) {
-            paths.add(JsonPath.ROOT);
-        }
+        JsonPath only = paths.size() > 1 ? null : last;
+        boolean isLegacy = areLegacy;
         JsonText.Layout layout = new JsonText.Layout(indent, newline, space);
         return keys -> Documents.find(keys, key)
-                .<Reply>map(document -> new Reply.Bulk(text(
-                        new Selection(keys, document), paths, new JsonText(layout).chargingTo(keys::expectMemory))))
+                .<Reply>map(document -> {
+                    Selection selection = new Selection(keys, document);
+                    JsonText text = new JsonText(layout).chargingTo(keys::expectMemory);
+                    if (only == null) {
+                        writeAll(text, selection, paths, isLegacy);
+                    } else {
+                        write(text, selection, only, isLegacy);
+                    }
+                    return new Reply.Bulk(text.take());
+                })
                 .orElse(Reply.NIL);
     }
 
@@ -92,28 +104,21 @@ public final class JsonReads {
         return Documents.checked(reader.next());
     }
 
-    /**
-     * Serializes one value for a legacy path, or an array for JSONPath. Several paths yield an object keyed by path.
-     */
-    private static Bytes text(Selection selection, List<JsonPath> paths, JsonText text) {
-        if (paths.size() == 1) {
-            write(text, selection, paths.getFirst(), paths.getFirst().isLegacy());
-            return text.take();
-        }
-        boolean isLegacy = paths.stream().allMatch(JsonPath::isLegacy);
+    /** Serializes an object keyed by path. */
+    private static void writeAll(JsonText text, Selection selection, List<Bytes> paths, boolean isLegacy) {
         TreeSet<Bytes> seen = new TreeSet<>();
         text.begin('{');
-        for (JsonPath path : paths) {
-            if (seen.add(path.text())) {
+        for (Bytes path : paths) {
+            if (seen.add(path)) {
                 text.next(seen.size() == 1);
-                text.name(path.text());
-                write(text, selection, path, isLegacy);
+                text.name(path);
+                write(text, selection, Documents.path(path), isLegacy);
             }
         }
         text.end('}', false);
-        return text.take();
     }
 
+    /** Serializes one value for a legacy path, or an array for JSONPath. */
     private static void write(JsonText text, Selection selection, JsonPath path, boolean isLegacy) {
         if (isLegacy) {
             Json value = first(selection, path);

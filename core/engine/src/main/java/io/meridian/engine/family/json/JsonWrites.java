@@ -148,7 +148,12 @@ public final class JsonWrites {
     }
 
     /** One key, path and value of JSON.MSET. */
-    private record Setting(Bytes key, JsonPath path, Bytes text) {}
+    private record Setting(Bytes key, Bytes pathText, Bytes text) {
+        /** Parses it again, because the parsed paths of a long command take many times its length. */
+        JsonPath path() {
+            return Documents.path(pathText);
+        }
+    }
 
     /**
      * JSON.MSET. All values are validated before the first is set. If an earlier value changes what a later path
@@ -162,8 +167,9 @@ public final class JsonWrites {
         List<Setting> settings = new ArrayList<>();
         TreeSet<Bytes> seen = new TreeSet<>();
         for (int i = 1; i < args.count(); i += 3) {
-            Setting setting = new Setting(args.bytesAt(i), Documents.path(args, i + 1), Documents.text(args, i + 2));
-            if (!seen.add(setting.key) && !setting.path.isStatic()) {
+            JsonPath path = Documents.path(args, i + 1);
+            Setting setting = new Setting(args.bytesAt(i), args.bytesAt(i + 1), Documents.text(args, i + 2));
+            if (!seen.add(setting.key) && !path.isStatic()) {
                 throw new CommandException(REPEATED_KEY_NOT_STATIC);
             }
             settings.add(setting);
@@ -174,11 +180,11 @@ public final class JsonWrites {
             long extraBytes = 0;
             for (Setting setting : settings) {
                 Optional<JsonValue> document = Documents.find(keys, setting.key);
-                if (document.isEmpty() && !setting.path.isRoot()) {
+                if (document.isEmpty() && !setting.path().isRoot()) {
                     throw new CommandException(NOT_AT_ROOT);
                 }
                 Optional<Target> target =
-                        document.map(found -> Target.of(found, setting.path, Target.Condition.ALWAYS, checking));
+                        document.map(found -> Target.of(found, setting.path(), Target.Condition.ALWAYS, checking));
                 JsonParser.Parsed value = parsed(document, setting.text, at);
                 extraBytes += target.isEmpty() ? 0 : target.get().check(value);
                 values.add(value);
@@ -194,12 +200,12 @@ public final class JsonWrites {
     private static void setOne(Keyspace keys, EntryContext at, Setting setting, JsonParser.Parsed value) {
         Optional<JsonValue> document = Documents.find(keys, setting.key);
         if (document.isEmpty()) {
-            var _ = create(keys, at, setting.key, setting.path, value);
+            var _ = create(keys, at, setting.key, setting.path(), value);
             return;
         }
         try {
             Target target =
-                    Target.of(document.get(), setting.path, Target.Condition.ALWAYS, new Selection.StepCounter(keys));
+                    Target.of(document.get(), setting.path(), Target.Condition.ALWAYS, new Selection.StepCounter(keys));
             var _ = target.check(value);
             var _ = target.set(keys, setting.key, value);
         } catch (CommandException noLongerMatches) {

@@ -18,6 +18,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.Errors;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Glob;
+import io.meridian.engine.Recomputed;
 import io.meridian.engine.Reply;
 import io.meridian.engine.Response;
 import io.meridian.engine.command.Command;
@@ -121,7 +122,7 @@ public final class PubSubCommands {
             throw Errors.subcommandSyntax(args);
         }
         Bytes pattern = args.count() == 3 ? args.bytesAt(2).copy() : null;
-        return new Channels(kind, pattern, pattern == null ? null : Glob.of(pattern));
+        return new Channels(kind, pattern, pattern == null ? null : Glob.ofArgument(pattern));
     }
 
     /** A PUBSUB subcommand that scripts may call from feature level 2, where the group has the subscriber table. */
@@ -136,7 +137,7 @@ public final class PubSubCommands {
 
     /** CHANNELS and SHARDCHANNELS. Without a pattern, all active channels match. */
     private record Channels(
-            Kind kind, @Nullable Bytes pattern, @Nullable Glob glob) implements Introspection {
+            Kind kind, @Nullable Bytes pattern, @Nullable Recomputed<Glob> glob) implements Introspection {
         @Override
         public Response with(Session session) {
             return Response.of(session.subscriptions()

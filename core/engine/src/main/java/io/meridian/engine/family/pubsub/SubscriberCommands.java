@@ -15,6 +15,7 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Glob;
 import io.meridian.engine.Numbers;
+import io.meridian.engine.Recomputed;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Mutation;
@@ -153,12 +154,14 @@ public final class SubscriberCommands {
         }
         String exceptNode = args.textAt(2);
         Topic.Kind kind = constantAt(args, 3, Topic.Kind.values());
-        Glob glob = args.count() == 5 ? Glob.of(args.bytesAt(4)) : null;
+        Recomputed<Glob> glob = args.count() == 5 ? Glob.ofArgument(args.bytesAt(4)) : null;
         return keys -> new Reply.Array(names(keys, kind, glob, exceptNode));
     }
 
     /** The names that have subscribers, optionally filtered by a pattern. */
-    static List<Reply> names(KeyspaceView keys, Topic.Kind kind, @Nullable Glob glob, String exceptNode) {
+    static List<Reply> names(
+            KeyspaceView keys, Topic.Kind kind, @Nullable Recomputed<Glob> pattern, String exceptNode) {
+        Glob glob = pattern == null ? null : pattern.get(keys::expectParsed);
         List<Reply> names = new ArrayList<>();
         for (Bytes name : keys.subscribers().names(keys.database(), kind, exceptNode, keys::chargeWork)) {
             keys.chargeWork(glob == null ? 0 : glob.workUnits(name));

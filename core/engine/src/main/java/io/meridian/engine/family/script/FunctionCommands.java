@@ -25,6 +25,7 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Glob;
+import io.meridian.engine.Recomputed;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Procedure;
@@ -275,7 +276,7 @@ public final class FunctionCommands {
 
     private static Query list(Args args) {
         ArgReader reader = new ArgReader(args, 2);
-        Supplier<Glob> named = null;
+        Recomputed<Glob> named = null;
         boolean hasCode = false;
         while (reader.hasNext()) {
             if (!hasCode && reader.take("WITHCODE")) {
@@ -289,10 +290,11 @@ public final class FunctionCommands {
                 throw new CommandException(Errors.quoting("ERR Unknown argument ", reader.next(), ""));
             }
         }
-        Optional<Supplier<Glob>> pattern = Optional.ofNullable(named);
+        Optional<Recomputed<Glob>> pattern = Optional.ofNullable(named);
         boolean withCode = hasCode;
         return keys -> new Reply.Array(keys.scripts().libraries().all().stream()
-                .filter(library -> pattern.isEmpty() || pattern.get().get().matches(library.name()))
+                .filter(library -> pattern.isEmpty()
+                        || pattern.get().get(keys::expectParsed).matches(library.name()))
                 .map(library -> describe(library, withCode))
                 .toList());
     }

@@ -16,6 +16,7 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Glob;
+import io.meridian.engine.Recomputed;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.AclCategory;
 import io.meridian.engine.command.Command;
@@ -287,8 +288,9 @@ public final class FtCommands {
     }
 
     private static Query settings(Args args) {
-        Glob pattern = Glob.ignoringCase(args.bytesAt(2));
+        Recomputed<Glob> compiled = Glob.ofArgument(args.bytesAt(2), true);
         return keys -> {
+            Glob pattern = compiled.get(keys::expectParsed);
             List<Reply> pairs = new ArrayList<>();
             for (Setting setting : Setting.values()) {
                 Bytes name = Bytes.of(setting.name());

@@ -11,6 +11,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Glob;
+import io.meridian.engine.Recomputed;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.AclCategory;
 import io.meridian.engine.command.Command;
@@ -121,8 +122,8 @@ public final class CommandCommands {
             return spec -> category.isPresent() && AclCategory.of(spec).contains(category.get());
         }
         if (args.isWord(3, "PATTERN")) {
-            Glob pattern = Glob.ignoringCase(args.bytesAt(4));
-            return spec -> pattern.matches(Bytes.of(spec.name()));
+            Recomputed<Glob> pattern = Glob.ofArgument(args.bytesAt(4).copy(), true);
+            return spec -> pattern.get().matches(Bytes.of(spec.name()));
         }
         throw Errors.syntax();
     }

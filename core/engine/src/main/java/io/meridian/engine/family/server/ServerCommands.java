@@ -39,6 +39,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -161,16 +162,22 @@ public final class ServerCommands {
         List<Bytes> patterns = args.bytesFrom(2);
         return session -> {
             List<Reply> pairs = new ArrayList<>();
-            session.host()
-                    .settings(session)
-                    .forEach((name, value) -> patterns.stream()
-                            .filter(pattern -> Glob.ignoringCase(pattern).matches(Bytes.of(name)))
-                            .findFirst()
-                            .ifPresent(pattern -> {
-                                // Redis echoes a name without wildcards in the case that the client used.
-                                pairs.add(isPlain(pattern) ? new Reply.Bulk(pattern) : Reply.Bulk.of(name));
-                                pairs.add(Reply.Bulk.of(value));
-                            }));
+            Map<String, String> settings = session.host().settings(session);
+            Map<String, Bytes> firstMatches = new TreeMap<>();
+            for (Bytes pattern : patterns) {
+                Glob glob = Glob.ignoringCase(pattern);
+                settings.keySet().stream()
+                        .filter(name -> glob.matches(Bytes.of(name)))
+                        .forEach(name -> firstMatches.putIfAbsent(name, pattern));
+            }
+            settings.forEach((name, value) -> {
+                Bytes pattern = firstMatches.get(name);
+                if (pattern != null) {
+                    // Redis echoes a name without wildcards in the case that the client used.
+                    pairs.add(isPlain(pattern) ? new Reply.Bulk(pattern) : Reply.Bulk.of(name));
+                    pairs.add(Reply.Bulk.of(value));
+                }
+            });
             return new Reply.Pairs(pairs);
         };
     }

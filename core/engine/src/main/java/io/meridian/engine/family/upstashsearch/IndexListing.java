@@ -5,6 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Glob;
+import io.meridian.engine.Recomputed;
 import io.meridian.engine.Reply;
 import io.meridian.engine.index.IndexDefinition;
 import io.meridian.engine.keyspace.KeyspaceView;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param limit 0 for all
  */
-record IndexListing(@Nullable Supplier<Glob> match, long limit, long offset) {
+record IndexListing(@Nullable Recomputed<Glob> match, long limit, long offset) {
     /** How many keys are visited before writes may pass. */
     private static final int SLICE_KEYS = 256;
 
     static IndexListing parse(ArgReader reader) {
-        Supplier<Glob> pattern = null;
+        Recomputed<Glob> pattern = null;
         long limit = 0;
         long offset = 0;
         while (reader.hasNext()) {
@@ -50,7 +50,7 @@ record IndexListing(@Nullable Supplier<Glob> match, long limit, long offset) {
 
     Reply reply(KeyspaceView keys, Predicate<Bytes> isReadable) {
         keys.chargeWork(keys.size());
-        Glob pattern = match == null ? null : match.get();
+        Glob pattern = match == null ? null : match.get(keys::expectParsed);
         Map<Bytes, IndexDefinition.Source> found = new TreeMap<>();
         List<Bytes> slice = new ArrayList<>();
         LockPause pause = keys.pause();

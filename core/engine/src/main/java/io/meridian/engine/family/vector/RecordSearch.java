@@ -6,6 +6,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Numbers;
+import io.meridian.engine.Recomputed;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.family.vector.filter.Condition;
@@ -33,7 +34,7 @@ final class RecordSearch implements Query {
     private long count;
     private float @Nullable [] dense;
     private @Nullable Bytes sparse;
-    private Condition filter = Condition.ALWAYS;
+    private @Nullable Recomputed<Condition> filter;
     private boolean weighsByRarity;
     private Fusion fusion = Fusion.RRF;
     private double denseWeight;
@@ -65,7 +66,8 @@ final class RecordSearch implements Query {
             sparse = SparseVectors.read(reader);
             SparseVectors.checkSize(sparse, SparseVectors.ENTRIES_MAX);
         } else if (reader.take("FILTER", 1)) {
-            filter = ConditionParser.parse(reader.next());
+            Bytes text = reader.next();
+            filter = new Recomputed<>(() -> ConditionParser.parse(text));
         } else if (reader.take("IDF")) {
             weighsByRarity = true;
         } else if (reader.take("RRF")) {
@@ -114,7 +116,8 @@ final class RecordSearch implements Query {
     }
 
     private List<Hit> hits(CollectionSearch search, VectorIndexValue index) {
-        RecordFilter test = new RecordFilter(filter, index, search::charge, !search.isDeferred());
+        Condition condition = filter == null ? Condition.ALWAYS : filter.get();
+        RecordFilter test = new RecordFilter(condition, index, search::charge, !search.isDeferred());
         boolean isFused = fusion == Fusion.WEIGHTED || (dense != null && sparse != null);
         // Fused scores depend on the number of candidates, so all pages of a query must have the same.
         long candidates = !isFused ? count : isPaged ? CANDIDATES_MAX : Math.max(CANDIDATES_MIN, 2 * count);

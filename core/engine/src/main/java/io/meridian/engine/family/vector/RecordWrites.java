@@ -13,6 +13,7 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
+import io.meridian.engine.Recomputed;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Mutation;
@@ -124,12 +125,13 @@ final class RecordWrites {
         if (args.count() != 5 || !args.isWord(3, "FILTER")) {
             throw Errors.syntax();
         }
-        Condition condition = ConditionParser.parse(args.bytesAt(4));
+        Bytes text = args.bytesAt(4);
+        Recomputed<Condition> condition = new Recomputed<>(() -> ConditionParser.parse(text));
         return (keys, _) -> {
             VectorIndexValue index = toChange(keys, key);
             Rows records = index.recordsOf(namespace);
             List<Bytes> ids = keys.prepareChange(key, RecordFilter.WORK_MAX, () -> {
-                RecordFilter filter = new RecordFilter(condition, index, keys::chargeWork, true);
+                RecordFilter filter = new RecordFilter(condition.get(), index, keys::chargeWork, true);
                 List<Bytes> matching = new ArrayList<>();
                 records.forEach((id, record) -> {
                     if (filter.matches(index.attributesIn(record))) {

@@ -5,6 +5,7 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Numbers;
+import io.meridian.engine.Recomputed;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.option.ArgReader;
@@ -24,7 +25,7 @@ final class SimilaritySearch {
     private double scoreMin;
     private boolean withScores;
     private boolean withAttributes;
-    private @Nullable AttributeFilter filter;
+    private @Nullable Recomputed<AttributeFilter> filter;
 
     private SimilaritySearch() {}
 
@@ -84,7 +85,8 @@ final class SimilaritySearch {
         } else if (reader.take("FILTER-EF", 1)) {
             var _ = VectorAddition.within(reader, 1, Long.MAX_VALUE, new Reply.Failure("ERR invalid FILTER-EF"));
         } else if (reader.take("FILTER", 1)) {
-            filter = FilterParser.parse(reader.next());
+            Bytes text = reader.next();
+            filter = new Recomputed<>(() -> FilterParser.parse(text));
         } else if (reader.take("TRUTH")) {
             isExact = true;
         } else if (!reader.take("NOTHREAD")) {
@@ -93,7 +95,7 @@ final class SimilaritySearch {
     }
 
     private Reply run(CollectionSearch search, VectorSetValue set, Bytes query) {
-        AttributeFilter test = filter;
+        AttributeFilter test = filter == null ? null : filter.get();
         return reply(search.nearest(
                 set,
                 Bytes.EMPTY,

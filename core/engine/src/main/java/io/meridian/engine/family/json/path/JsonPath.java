@@ -2,8 +2,8 @@
 package io.meridian.engine.family.json.path;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Recomputed;
 import java.util.List;
-import java.util.function.Supplier;
 
 /**
  * A parsed path: either JSONPath ({@code $..a[0]}), which matches any number of values, or a legacy path
@@ -13,8 +13,8 @@ import java.util.function.Supplier;
  * @param isRoot whether it denotes the root, where a new document may be created
  * @param parsed see {@link #steps}
  */
-public record JsonPath(Bytes text, boolean isLegacy, boolean isRoot, Supplier<List<Step>> parsed) {
-    public static final JsonPath ROOT = new JsonPath(Bytes.of("."), true, true, List::of);
+public record JsonPath(Bytes text, boolean isLegacy, boolean isRoot, Recomputed<List<Step>> parsed) {
+    public static final JsonPath ROOT = new JsonPath(Bytes.of("."), true, true, new Recomputed<>(List::of));
 
     /** One segment of a path. */
     sealed interface Step {}
@@ -51,7 +51,7 @@ public record JsonPath(Bytes text, boolean isLegacy, boolean isRoot, Supplier<Li
     /** The path without its last step. */
     public JsonPath parent() {
         List<Step> steps = steps();
-        return new JsonPath(text, isLegacy, isRoot, () -> steps.subList(0, steps.size() - 1));
+        return new JsonPath(text, isLegacy, isRoot, new Recomputed<>(() -> steps.subList(0, steps.size() - 1)));
     }
 
     @Override

@@ -28,17 +28,22 @@ public final class PathParser {
     private static final String NAME_SYMBOLS = "-_`~+#%$^/:";
     /** The maximum length of a path. Its parsed form takes many times as much memory. */
     private static final int BYTES_MAX = 1 << 20;
+    /** The most heap for a byte of a parsed path. */
+    private static final int EXPANSION = 34;
     /** The maximum number of steps. No document is deep enough for a longer path to match. */
     private static final int STEPS_MAX = 256;
     /** The maximum nesting depth of filters and brackets. */
     private static final int DEPTH_MAX = 32;
 
     private final Bytes path;
+    // False while a path is only checked. Lists without a small limit then stay empty.
+    private final boolean keepsLists;
     private int at;
     private int depth;
 
-    private PathParser(Bytes path) {
+    private PathParser(Bytes path, boolean keepsLists) {
         this.path = path;
+        this.keepsLists = keepsLists;
     }
 
     /** Parses a path, which may keep slices of the text. Rejects invalid paths with RedisJSON's messages. */
@@ -49,11 +54,16 @@ public final class PathParser {
         boolean isLegacy =
                 text.isEmpty() || text.at(0) != '$' || (text.length() > 1 && text.at(1) != '.' && text.at(1) != '[');
         Bytes path = isLegacy ? toJsonPath(text) : text;
-        return new JsonPath(text, isLegacy, path.length() == 1, new Recomputed<>(() -> stepsOf(path))::get);
+        if (path.length() <= Recomputed.EAGER_BYTES_MAX) {
+            return new JsonPath(text, isLegacy, path.length() == 1, new Recomputed<>(() -> stepsOf(path, true)));
+        }
+        var _ = stepsOf(path, false);
+        return new JsonPath(
+                text, isLegacy, false, Recomputed.lazy((long) EXPANSION * path.length(), () -> stepsOf(path, true)));
     }
 
-    private static List<JsonPath.Step> stepsOf(Bytes path) {
-        PathParser parser = new PathParser(path);
+    private static List<JsonPath.Step> stepsOf(Bytes path, boolean keepsLists) {
+        PathParser parser = new PathParser(path, keepsLists);
         parser.at = 1;
         List<JsonPath.Step> steps = parser.steps(false);
         if (parser.at < path.length()) {
@@ -143,7 +153,7 @@ public final class PathParser {
         } else if (isNext('"') || isNext('\'')) {
             List<Bytes> names = new ArrayList<>();
             do {
-                names.add(string());
+                keep(names, string());
             } while (accept(","));
             step = new JsonPath.Names(List.copyOf(names));
         } else {
@@ -165,7 +175,7 @@ public final class PathParser {
         }
         List<Long> indexes = new ArrayList<>(List.of(first));
         while (accept(",")) {
-            indexes.add(index());
+            keep(indexes, index());
         }
         return new JsonPath.Indexes(List.copyOf(indexes));
     }
@@ -225,9 +235,9 @@ public final class PathParser {
         do {
             List<Filter> all = new ArrayList<>();
             do {
-                all.add(test());
+                keep(all, test());
             } while (accept("&&"));
-            any.add(all.size() == 1 ? all.getFirst() : new Filter.AllOf(List.copyOf(all)));
+            keep(any, all.size() == 1 ? all.getFirst() : new Filter.AllOf(List.copyOf(all)));
         } while (accept("||"));
         return any.size() == 1 ? any.getFirst() : new Filter.AnyOf(List.copyOf(any));
     }
@@ -290,6 +300,12 @@ public final class PathParser {
         } catch (CommandException invalid) {
             at = from;
             throw expected("'@', '$' or a value");
+        }
+    }
+
+    private <T> void keep(List<T> list, T item) {
+        if (keepsLists) {
+            list.add(item);
         }
     }
 

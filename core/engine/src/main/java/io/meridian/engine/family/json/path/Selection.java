@@ -74,16 +74,22 @@ public final class Selection {
         private static final int CHARGE_BATCH = 128;
 
         private final LongConsumer work;
+        private final LongConsumer memory;
         private final int featureLevel;
         private long charged;
         private long uncharged;
 
         public StepCounter(KeyspaceView keys) {
-            this(keys::chargeWork, keys.featureLevel());
+            this(keys::chargeWork, keys::expectParsed, keys.featureLevel());
         }
 
         /** @param work is charged the steps */
         public StepCounter(LongConsumer work, int featureLevel) {
+            this(work, _ -> {}, featureLevel);
+        }
+
+        private StepCounter(LongConsumer work, LongConsumer memory, int featureLevel) {
+            this.memory = memory;
             this.featureLevel = featureLevel;
             this.work = work;
         }
@@ -168,7 +174,7 @@ public final class Selection {
     /** All values that a path matches, in document order, except that ancestors come before their descendants. */
     public List<Json> values(JsonPath path) {
         List<Json> values = new ArrayList<>();
-        new Walk(path.steps(), (value, _) -> {
+        new Walk(path.parsed().get(steps.memory), (value, _) -> {
                     Reply.checkItems(values.size() + 1);
                     return values.add(value);
                 })
@@ -179,7 +185,7 @@ public final class Selection {
     /** The first value that a path matches; null if there is none. */
     public @Nullable Json first(JsonPath path) {
         @Nullable Json[] first = {null};
-        new Walk(path.steps(), (value, _) -> {
+        new Walk(path.parsed().get(steps.memory), (value, _) -> {
                     first[0] = value;
                     return false;
                 })
@@ -190,7 +196,7 @@ public final class Selection {
     /** All values that a path matches, with the locations needed to change them. */
     public List<Match> matches(JsonPath path) {
         List<Match> matches = new ArrayList<>();
-        new Walk(path.steps(), (value, location) -> {
+        new Walk(path.parsed().get(steps.memory), (value, location) -> {
                     Match match = new Match(value, java.util.Objects.requireNonNull(location));
                     Reply.checkItems(matches.size() + 1);
                     count(match.changeSteps());
