@@ -16,7 +16,6 @@ import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.Records;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
@@ -102,7 +101,7 @@ record Survivors(PartitionScanner.Batch batch, BitSet kept, long maxTimestamp, l
     /** Records are copied byte for byte: their offsets and timestamps are relative to fields that do not change. */
     private void copyRecords(DefaultRecordBatch source, ByteBufferOutputStream target) throws IOException {
         Compression codec = Compression.of(source.compressionType()).build();
-        try (InputStream in = source.recordInputStream(BufferSupplier.NO_CACHING);
+        try (InputStream in = Batches.recordsOf(batch.bytes());
                 DataOutputStream out = new DataOutputStream(codec.wrapForOutput(target, RecordBatch.MAGIC_VALUE_V2))) {
             for (int index = 0; index < kept.length(); index++) {
                 int size = ByteUtils.readVarint(in);

@@ -3,6 +3,7 @@ package io.meridian.kafka.record;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.segment.BatchHeader;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,6 +92,11 @@ public final class Batches {
             Bytes key = cursor.next() ? cursor.readKey() : null;
             return key != null && ControlRecordType.parse(bufferOf(key)) == ControlRecordType.COMMIT;
         }
+    }
+
+    /** The uncompressed records of one batch. The caller must close the stream before it reads another batch. */
+    public static InputStream recordsOf(Bytes batch) {
+        return Codecs.decompress(codecOf(batch), batch.slice(BatchHeader.BYTES, batch.length()));
     }
 
     /** A view of the same array, whose position 0 is the first of the bytes. */

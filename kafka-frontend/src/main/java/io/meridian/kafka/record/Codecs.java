@@ -2,8 +2,11 @@
 package io.meridian.kafka.record;
 
 import io.meridian.engine.Bytes;
+import java.io.FilterInputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.concurrent.Semaphore;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.compress.Compression;
@@ -24,12 +27,45 @@ final class Codecs {
 
     private static final int SNAPPY_LENGTH_BYTES_MAX = 5;
 
+    /**
+     * Limit (topics): Snappy blocks that are decompressed at once | One per process above {SHARED_BLOCK_BYTES_MAX} |
+     * The others wait
+     *
+     * <p>A block is decompressed as a whole, and a batch may be one block.
+     */
+    private static final int SHARED_BLOCK_BYTES_MAX = 2 << 20;
+
+    private static final Semaphore LARGE_BLOCK = new Semaphore(1, true);
+
     private Codecs() {}
 
+    /** The caller must close the stream before it opens another. */
     static InputStream decompress(CompressionType codec, Bytes compressed) {
-        if (codec == CompressionType.SNAPPY) {
-            checkSnappy(compressed);
+        if (codec != CompressionType.SNAPPY || largestSnappyBlock(compressed) <= SHARED_BLOCK_BYTES_MAX) {
+            return open(codec, compressed);
         }
+        LARGE_BLOCK.acquireUninterruptibly();
+        try {
+            return new FilterInputStream(open(codec, compressed)) {
+                @Override
+                public void close() throws IOException {
+                    InputStream source = in;
+                    if (source != null) {
+                        // A closed cursor may stay reachable, and must not keep the block alive.
+                        in = null;
+                        try (source) {
+                            LARGE_BLOCK.release();
+                        }
+                    }
+                }
+            };
+        } catch (RuntimeException | Error failed) {
+            LARGE_BLOCK.release();
+            throw failed;
+        }
+    }
+
+    private static InputStream open(CompressionType codec, Bytes compressed) {
         try {
             return Compression.of(codec)
                     .build()
@@ -49,24 +85,27 @@ final class Codecs {
     }
 
     /** snappy-java allocates whatever length a block declares, so the lengths are checked first. */
-    private static void checkSnappy(Bytes compressed) {
+    private static long largestSnappyBlock(Bytes compressed) {
         if (compressed.length() < SNAPPY_HEADER_BYTES
                 || !compressed.slice(0, SNAPPY_MAGIC.length()).equals(SNAPPY_MAGIC)) {
-            checkSnappyBlock(compressed);
-            return;
+            return checkSnappyBlock(compressed);
         }
+        long largest = 0;
         ByteBuffer frames = Batches.bufferOf(compressed).position(SNAPPY_HEADER_BYTES);
         while (frames.hasRemaining()) {
             int length = frames.remaining() < Integer.BYTES ? -1 : frames.getInt();
             if (length < 0 || length > frames.remaining()) {
                 throw malformed();
             }
-            checkSnappyBlock(compressed.slice(frames.position(), frames.position() + length));
+            Bytes block = compressed.slice(frames.position(), frames.position() + length);
+            largest = Math.max(largest, checkSnappyBlock(block));
             frames.position(frames.position() + length);
         }
+        return largest;
     }
 
-    private static void checkSnappyBlock(Bytes block) {
+    /** Returns the uncompressed length. */
+    private static long checkSnappyBlock(Bytes block) {
         long declared = 0;
         int at = 0;
         do {
@@ -81,5 +120,6 @@ final class Codecs {
         if (declared > RecordCursor.EXPANDED_BYTES_MAX) {
             throw RecordCursor.expandsTooFar();
         }
+        return declared;
     }
 }
