@@ -37,6 +37,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +55,16 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     /** How long input is discarded after a rejection. Closing with unread input resets the connection. */
     private static final long LINGER_MILLIS = 1_000;
 
+    /**
+     * Limit (management): Requests with a large body | {LARGE_BODIES_MAX} above {SMALL_BODY_BYTES_MAX} at once, per
+     * port | 503
+     */
+    static final int LARGE_BODIES_MAX = 32;
+
+    static final int SMALL_BODY_BYTES_MAX = 32 << 10;
+
     private final Routes routes;
+    private final Semaphore largeBodies;
     private final HttpListener.Options options;
 
     private @Nullable Future<?> deadline;
@@ -65,13 +75,16 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private @Nullable List<HttpObject> undecided;
 
     private ByteArrayOutputStream body = new ByteArrayOutputStream(0);
+    private boolean hasLargeBody;
     private boolean isHeadRequest;
     private boolean isHttp10;
     private boolean keepAlive;
     /** Whether the current request is the last one, so that all further input is discarded. */
     private boolean isDiscarding;
 
-    HttpConnection(Routes routes, HttpListener.Options options) {
+    /** @param largeBodies the listener's {@link #LARGE_BODIES_MAX} permits */
+    HttpConnection(Routes routes, HttpListener.Options options, Semaphore largeBodies) {
+        this.largeBodies = largeBodies;
         this.routes = routes;
         this.options = options;
     }
@@ -85,6 +98,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     @Override
     public void channelInactive(ChannelHandlerContext context) throws Exception {
         cancelTimeout();
+        forgetRequest();
         super.channelInactive(context);
     }
 
@@ -150,6 +164,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         }
         checkBodySize(accepted, HttpUtil.getContentLength(head, 0L));
         call = accepted;
+        // It grows by doubling, so it ends at the limits rather than at twice their size.
+        body = new ByteArrayOutputStream(SMALL_BODY_BYTES_MAX / 16);
         if (HttpUtil.is100ContinueExpected(head)) {
             var _ = context.writeAndFlush(
                     new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
@@ -198,14 +214,26 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private void readContent(ChannelHandlerContext context, Call current, HttpContent content) {
-        checkBodySize(current, (long) body.size() + content.content().readableBytes());
+        long size = (long) body.size() + content.content().readableBytes();
+        checkBodySize(current, size);
+        if (size > SMALL_BODY_BYTES_MAX && !hasLargeBody) {
+            hasLargeBody = largeBodies.tryAcquire();
+            if (!hasLargeBody) {
+                throw new HttpException(
+                        HttpResponseStatus.SERVICE_UNAVAILABLE, "this node is handling too many large requests");
+            }
+        }
         body.writeBytes(ByteBufUtil.getBytes(content.content()));
         if (content instanceof LastHttpContent) {
             byte[] bytes = body.toByteArray();
+            // The handler keeps the body, even if the client disconnects.
+            int permits = hasLargeBody ? 1 : 0;
+            hasLargeBody = false;
             forgetRequest();
             cancelTimeout();
             context.channel().config().setAutoRead(false);
             var _ = current.run(bytes, options.errors())
+                    .whenComplete((_, _) -> largeBodies.release(permits))
                     .thenAcceptAsync(response -> respond(context, response), context.executor());
         }
     }
@@ -221,6 +249,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private void forgetRequest() {
         call = null;
         body = new ByteArrayOutputStream(0);
+        if (hasLargeBody) {
+            hasLargeBody = false;
+            largeBodies.release();
+        }
     }
 
     /** Keeps reading, to notice a disconnect, but drops the bytes before they are decoded. */

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -87,6 +88,7 @@ public final class HttpListener implements AutoCloseable {
         EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory(options.name(), true), NioIoHandler.newFactory());
         ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+        Semaphore largeBodies = new Semaphore(HttpConnection.LARGE_BODIES_MAX);
         ChannelFuture bound = new ServerBootstrap()
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
@@ -108,7 +110,7 @@ public final class HttpListener implements AutoCloseable {
                                 // Holds back pipelined requests that were already read while one is being handled.
                                 .addLast(new FlowControlHandler())
                                 // A takeover adds its handlers here, where they bypass the encoder.
-                                .addLast(new HttpResponseEncoder(), new HttpConnection(routes, options));
+                                .addLast(new HttpResponseEncoder(), new HttpConnection(routes, options, largeBodies));
                     }
                 })
                 .bind(new InetSocketAddress(host, port))

@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -36,6 +38,7 @@ final class HttpListenerTest {
     /** The chunks that the listener has asked for, and that the test supplies. */
     private final BlockingQueue<CompletableFuture<Optional<byte[]>>> pulls = new LinkedBlockingQueue<>();
 
+    private final BlockingQueue<CompletableFuture<Response>> uploads = new LinkedBlockingQueue<>();
     private final CompletableFuture<Boolean> streamClosed = new CompletableFuture<>();
     private final AtomicInteger largeChunks = new AtomicInteger();
     private final HttpListener listener = listen(Duration.ofSeconds(60));
@@ -59,6 +62,11 @@ final class HttpListenerTest {
                         Route.GET,
                         "/large",
                         _ -> Response.text(OK, "x".repeat(LARGE_BYTES)).now()),
+                Route.authenticated(Route.POST, "/uploads", 1 << 20, _ -> _ -> {
+                    CompletableFuture<Response> response = new CompletableFuture<>();
+                    uploads.add(response);
+                    return response;
+                }),
                 Route.anonymous(Route.GET, "/bug", _ -> {
                     throw new IllegalStateException("secret");
                 }),
@@ -78,7 +86,7 @@ final class HttpListenerTest {
                             return CompletableFuture.completedFuture(Optional.of(new byte[8 << 20]));
                         })));
         return HttpListener.start(
-                "127.0.0.1", 0, routes, new HttpListener.Options("test", 8, timeout, ErrorFormat.JSON, _ -> {}));
+                "127.0.0.1", 0, routes, new HttpListener.Options("test", 64, timeout, ErrorFormat.JSON, _ -> {}));
     }
 
     private CompletionStage<Response> stream(BodyStream chunks) {
@@ -99,6 +107,25 @@ final class HttpListenerTest {
     @AfterEach
     void stop() {
         listener.close();
+    }
+
+    @Test
+    void onlyAFewRequestsMayHaveALargeBodyAtOnce() throws Exception {
+        int bytes = HttpConnection.SMALL_BODY_BYTES_MAX + 1;
+        String upload = "POST /uploads HTTP/1.1\r\nContent-Length: " + bytes + "\r\n" + CLOSE + "x".repeat(bytes);
+        // The second round needs all the permits that the first one had.
+        for (int round = 0; round < 2; round++) {
+            List<CompletableFuture<Response>> responses = new ArrayList<>();
+            for (int i = 0; i < HttpConnection.LARGE_BODIES_MAX; i++) {
+                try (Socket _ = send(listener, upload)) {
+                    responses.add(uploads.take());
+                }
+            }
+
+            assertThat(exchange(upload)).startsWith("HTTP/1.1 503 ");
+
+            responses.forEach(response -> response.complete(Response.text(OK, "")));
+        }
     }
 
     @Test
