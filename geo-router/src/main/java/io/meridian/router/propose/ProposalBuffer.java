@@ -3,6 +3,7 @@ package io.meridian.router.propose;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
+import io.meridian.engine.ReplySize;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
@@ -355,7 +356,8 @@ public final class ProposalBuffer {
         }
 
         @Override
-        public void applied(Reply[] replies, long incarnation, long index, boolean isDuplicate) {
+        public void applied(Reply[] given, long incarnation, long index, boolean isDuplicate) {
+            Reply[] replies = bounded(given);
             loop.run(() -> {
                 if (batch.ticket == ticket) {
                     batch.recordTimes(times, replies, context.commands());
@@ -363,6 +365,16 @@ public final class ProposalBuffer {
                 }
                 onAnswer(batch, ticket, replies, incarnation, index, isDuplicate);
             });
+        }
+
+        /** Drops oversized replies now, because nothing counts their memory while they wait for a busy event loop. */
+        private Reply[] bounded(Reply[] given) {
+            long bytesMax = context.host().replyBytesMax();
+            Reply[] replies = new Reply[given.length];
+            for (int i = 0; i < given.length; i++) {
+                replies[i] = ReplySize.bounded(given[i], bytesMax, !batch.isRead(i));
+            }
+            return replies;
         }
 
         @Override
