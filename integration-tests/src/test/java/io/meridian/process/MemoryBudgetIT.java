@@ -15,6 +15,7 @@ import io.meridian.testkit.ServerProcess;
 import io.meridian.testkit.SourceTree;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,10 +27,13 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -46,16 +50,35 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Records;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.ProduceRequest;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.SaslAuthenticateRequest;
+import org.apache.kafka.common.requests.SaslHandshakeRequest;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.xerial.snappy.Snappy;
 
 /** The largest requests meet a node with the smallest supported heap, whose keys are near their supported limit. */
 @Tag("long")
@@ -79,6 +102,10 @@ final class MemoryBudgetIT {
     /** Holds nearly all the memory that a script may have. */
     private static final String HOLD = "local t = {} for i = 1, 29 do t[i] = string.rep('x', " + WASTEFUL_BYTES
             + ") end for i = 1, 3e6 do t.n = i end ";
+
+    // Parsed, each takes 20 to 34 times its length.
+    private static final String LONG_PATH = "$[?(" + ("@" + ".a".repeat(200) + "||").repeat(2_500) + "@)]";
+    private static final String LONG_GLOB = "[z]".repeat(340_000);
 
     private static final String FILL =
             "for i = 1, 10 do redis.call('SETRANGE', ARGV[1] .. ':' .. i, 100000, 'x') end return 1";
@@ -290,11 +317,41 @@ final class MemoryBudgetIT {
     /** Each of these loads takes many times the bytes that its client sends. */
     @Test
     void smallRequestsThatExpandCannotExhaustTheHeap() throws Exception {
-        sendToFullNode(List.of(
-                MemoryBudgetIT::readIndentedDocuments,
-                MemoryBudgetIT::sendLongPathsAndPatterns,
-                MemoryBudgetIT::reuseGraphqlVariables,
-                this::readCompressedRecord));
+        try (ServerProcess node = start()) {
+            sendToFullNode(
+                    node,
+                    List.of(
+                            MemoryBudgetIT::readIndentedDocuments,
+                            MemoryBudgetIT::sendLongPathsAndPatterns,
+                            MemoryBudgetIT::reuseGraphqlVariables,
+                            this::readCompressedRecord));
+        }
+    }
+
+    /** These loads have peaks on the event loops, the threads for long reads, the applier and the other ports. */
+    @Test
+    void thePeaksOfAllThreadsAtOnceCannotExhaustTheHeap() throws Exception {
+        ByteBuffer batch = newSnappyBlock();
+        try (ServerProcess node = start();
+                Client client = client(node, "a")) {
+            assertThat(client.run("SETRANGE dumped 60000000 x")).isEqualTo("60000001");
+            sendToFullNode(
+                    node,
+                    List.of(
+                            MemoryBudgetIT::evaluateLongPathsAndPatterns,
+                            MemoryBudgetIT::sendLongPathsAndPatterns,
+                            MemoryBudgetIT::sendManyPaths,
+                            MemoryBudgetIT::pipelineLargeWrites,
+                            (_, _) -> dump(node),
+                            (_, _) -> dumpInEntries(node),
+                            MemoryBudgetIT::readMillionItems,
+                            MemoryBudgetIT::pipelineVectorFilters,
+                            (_, database) -> produceSnappyBlocks(batch, database),
+                            this::leaveManagementBodiesUnfinished,
+                            MemoryBudgetIT::runLargeWriteScripts));
+        } finally {
+            closeIdle();
+        }
     }
 
     @Test
@@ -320,10 +377,10 @@ final class MemoryBudgetIT {
         void send(ServerProcess node, String database) throws Exception;
     }
 
-    /** Has several databases send all the loads at once to a node whose keys are near the limit. */
-    private void sendToFullNode(List<Load> loads) throws Exception {
-        try (ServerProcess node = start();
-                ExecutorService threads = Executors.newCachedThreadPool()) {
+    /** Fills the node, and has several databases send all the loads at once, while a neighbour sends small commands. */
+    private void sendToFullNode(ServerProcess node, List<Load> loads) throws Exception {
+        try (ExecutorService threads = Executors.newCachedThreadPool();
+                Client quiet = client(node, "quiet")) {
             fill(node, "quiet");
             List<Callable<String>> clients = new ArrayList<>();
             for (String database : NOISY) {
@@ -333,7 +390,15 @@ final class MemoryBudgetIT {
                 }));
             }
 
-            List<Future<String>> results = threads.invokeAll(clients);
+            List<Future<String>> results = clients.stream().map(threads::submit).toList();
+            try {
+                for (int i = 0; !results.stream().allMatch(Future::isDone); i++) {
+                    assertThat(quiet.run("SET small " + i)).isEqualTo("OK");
+                    assertThat(quiet.run("GET small")).isEqualTo(Integer.toString(i));
+                }
+            } catch (UncheckedIOException failed) {
+                throw new AssertionError("the node's log: " + node.log(), failed);
+            }
 
             assertThat(node.log().lines().filter(line -> line.contains("OutOfMemoryError")))
                     .isEmpty();
@@ -366,15 +431,166 @@ final class MemoryBudgetIT {
     }
 
     private static void sendLongPathsAndPatterns(ServerProcess node, String database) {
-        // Parsed, each takes 20 to 34 times its length.
-        String path = " $[?(" + ("@" + ".a".repeat(200) + "||").repeat(2_500) + "@)]";
-        String glob = "[z]".repeat(340_000);
+        String path = " " + LONG_PATH;
         try (Client client = client(node, database)) {
             assertThat(client.run("JSON.GET none" + path.repeat(9))).isEqualTo(client.run("GET none"));
-            assertThat(client.run("ARGREP none - +" + (" GLOB " + glob).repeat(9)))
+            assertThat(client.run("ARGREP none - +" + (" GLOB " + LONG_GLOB).repeat(9)))
                     .matches("\\[\\]|" + TOO_LARGE);
-            assertThat(client.pipeline(Collections.nCopies(10, "SCAN 0 MATCH " + glob)))
-                    .noneMatch(reply -> reply.startsWith("-"));
+            assertThat(client.pipeline(Collections.nCopies(10, "SCAN 0 MATCH " + LONG_GLOB)))
+                    .allMatch(reply -> !reply.startsWith("-") || reply.matches(TOO_LARGE));
+        }
+    }
+
+    private static void evaluateLongPathsAndPatterns(ServerProcess node, String database) {
+        try (Client client = client(node, database)) {
+            assertDoneOrBusy(client.run("JSON.SET paths $ [1]"));
+            for (int i = 0; i < ROUNDS; i++) {
+                assertThat(send(client, "JSON.GET", "paths", LONG_PATH)).matches("\\[1\\]|" + TOO_LARGE);
+                assertDoneOrBusy(send(client, "JSON.SET", "paths", LONG_PATH, "1"));
+                assertThat(send(client, "CONFIG", "GET", "z".repeat(1 << 20))).doesNotStartWith("-");
+            }
+        }
+    }
+
+    private static void sendManyPaths(ServerProcess node, String database) {
+        String paths = IntStream.range(0, 500_000).mapToObj(i -> " a" + i).collect(Collectors.joining());
+        String settings =
+                IntStream.range(0, 300_000).mapToObj(i -> " none a" + i + " 1").collect(Collectors.joining());
+        try (Client client = client(node, database)) {
+            assertThat(client.run("JSON.GET none" + paths)).isEqualTo(client.run("GET none"));
+            assertThat(client.run("JSON.MSET" + settings)).startsWith("-");
+        }
+    }
+
+    /** A script is refused if the other commands of its entry leave it too little heap. */
+    private static void runLargeWriteScripts(ServerProcess node, String database) {
+        try (Client client = client(node, database)) {
+            for (int i = 0; i < ROUNDS; i++) {
+                assertThat(send(client, "EVAL", HOLD + "return redis.call('DEL', 'none')", "0"))
+                        .matches("0|" + TOO_LARGE);
+            }
+        }
+    }
+
+    /** They fill log entries, but add no keys. */
+    private static void pipelineLargeWrites(ServerProcess node, String database) {
+        try (Client client = client(node, database)) {
+            assertThat(client.pipeline(Collections.nCopies(ROUNDS, "SET none " + LARGE + " XX")))
+                    .isSubsetOf(client.run("GET none"));
+        }
+    }
+
+    /** On a thread for long reads, behind a write, and in a log entry. Only one database has room for the value. */
+    private static void dump(ServerProcess node) {
+        List<String> lines =
+                List.of("DUMP dumped", "DEL none", "DUMP dumped", "MULTI", "DEL none", "DUMP dumped", "EXEC");
+        try (Client client = client(node, NOISY.getFirst())) {
+            assertThat(client.pipeline(lines)).hasSameSizeAs(lines);
+        }
+    }
+
+    /** Each entry's reply is a copy of the value, which the event loop takes only when it is free. */
+    private static void dumpInEntries(ServerProcess node) {
+        List<String> lines = List.of("MULTI", "DEL none", "DUMP dumped", "EXEC");
+        try (Client client = client(node, NOISY.getFirst())) {
+            for (int i = 0; i < ROUNDS; i++) {
+                assertThat(client.pipeline(lines)).hasSameSizeAs(lines);
+            }
+        }
+    }
+
+    private static void readMillionItems(ServerProcess node, String database) {
+        try (Client client = client(node, database)) {
+            assertDoneOrBusy(client.run("SADD members m"));
+            for (int i = 0; i < ROUNDS; i++) {
+                var _ = client.send(Bytes.of("SRANDMEMBER"), Bytes.of("members"), Bytes.of("-1000000"));
+            }
+        }
+    }
+
+    /** The queries wait behind a write, and their parsed filters alone are more than the heap. */
+    private static void pipelineVectorFilters(ServerProcess node, String database) {
+        String query = "VSIM none ELE e FILTER " + ".a+".repeat(21_000) + "1";
+        try (Client client = client(node, database)) {
+            List<String> lines = Stream.concat(Stream.of("DEL none"), Collections.nCopies(100, query).stream())
+                    .toList();
+            assertThat(client.pipeline(lines)).hasSameSizeAs(lines);
+        }
+    }
+
+    /** Each batch is one block of 60 MiB, as librdkafka would send it, which Java's producer cannot. */
+    private void produceSnappyBlocks(ByteBuffer batch, String database) throws Exception {
+        try (Admin admin = Admin.create(kafkaSettings(database))) {
+            NewTopic topic = new NewTopic("t", 1, (short) 1).configs(Map.of("max.message.bytes", "4000000"));
+            admin.createTopics(List.of(topic)).all().get();
+        }
+        ProduceRequestData produce = new ProduceRequestData().setAcks((short) 1).setTimeoutMs(60_000);
+        produce.topicData()
+                .add(new ProduceRequestData.TopicProduceData()
+                        .setName("t")
+                        .setPartitionData(List.of(new ProduceRequestData.PartitionProduceData()
+                                .setRecords(MemoryRecords.readableRecords(batch.duplicate())))));
+        for (int i = 0; i < ROUNDS; i++) {
+            // The node disconnects a client whose request waits for long while others need its budget.
+            Await.until("the batch to be accepted", Duration.ofMinutes(3), () -> tryProduce(produce, database));
+        }
+    }
+
+    private boolean tryProduce(ProduceRequestData produce, String database) {
+        try (Socket socket = connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), kafkaPort))) {
+            var _ = exchange(
+                    socket, new SaslHandshakeRequest(new SaslHandshakeRequestData().setMechanism("PLAIN"), (short) 1));
+            byte[] login = ("\0" + database + "\0" + tokenOf(database)).getBytes(StandardCharsets.UTF_8);
+            var _ = exchange(
+                    socket,
+                    new SaslAuthenticateRequest(new SaslAuthenticateRequestData().setAuthBytes(login), (short) 1));
+            assertThat(exchange(socket, new ProduceRequest(produce, (short) 7)).errorCounts())
+                    .containsOnlyKeys(Errors.NONE);
+            return true;
+        } catch (IOException disconnected) {
+            return false;
+        }
+    }
+
+    private static ByteBuffer newSnappyBlock() throws IOException {
+        SimpleRecord[] records = Collections.nCopies(
+                        60, new SimpleRecord(System.currentTimeMillis(), new byte[1 << 20]))
+                .toArray(SimpleRecord[]::new);
+        byte[] plain = Utils.toArray(
+                MemoryRecords.withRecords(Compression.NONE, records).buffer());
+        int headerBytes = DefaultRecordBatch.RECORD_BATCH_OVERHEAD;
+        byte[] block = Snappy.compress(Arrays.copyOfRange(plain, headerBytes, plain.length));
+        ByteBuffer batch = ByteBuffer.allocate(headerBytes + block.length)
+                .put(plain, 0, headerBytes)
+                .put(block)
+                .flip();
+        int attributesAt = DefaultRecordBatch.CRC_OFFSET + Integer.BYTES;
+        batch.putInt(Records.SIZE_OFFSET, batch.limit() - Records.LOG_OVERHEAD)
+                .putShort(attributesAt, CompressionType.SNAPPY.id);
+        CRC32C checksum = new CRC32C();
+        checksum.update(batch.duplicate().position(attributesAt));
+        return batch.putInt(DefaultRecordBatch.CRC_OFFSET, (int) checksum.getValue());
+    }
+
+    private static AbstractResponse exchange(Socket socket, AbstractRequest request) throws IOException {
+        RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "test", 0);
+        byte[] frame = Utils.toArray(request.serializeWithHeader(header));
+        DataOutputStream out = new DataOutputStream(socket.getOutputStream());
+        out.writeInt(frame.length);
+        out.write(frame);
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(in.readInt())), header);
+    }
+
+    /** Together, the databases take nearly all connections of the port. */
+    private void leaveManagementBodiesUnfinished(ServerProcess node, String database) throws IOException {
+        InetSocketAddress address = address(node, "console");
+        byte[] request = ("POST %s HTTP/1.1\r\nHost: node\r\nAuthorization: Bearer %s\r\nContent-Length: 262144\r\n\r\n"
+                                .formatted("/v2/kafka/topic/t/records", tokenOf(database))
+                        + " ".repeat(262_143))
+                .getBytes(StandardCharsets.UTF_8);
+        for (int i = 0; i < 250; i++) {
+            connect(address).getOutputStream().write(request);
         }
     }
 
@@ -397,12 +613,17 @@ final class MemoryBudgetIT {
         }
     }
 
-    private void readCompressedRecord(ServerProcess node, String database) throws Exception {
+    private Map<String, Object> kafkaSettings(String database) {
         String login = "%s required username=\"%s\" password=\"%s\";"
                 .formatted(PlainLoginModule.class.getName(), database, tokenOf(database));
         Map<String, Object> settings = new HashMap<>(Map.of("bootstrap.servers", "127.0.0.1:" + kafkaPort));
         settings.putAll(
                 Map.of("security.protocol", "SASL_PLAINTEXT", "sasl.mechanism", "PLAIN", "sasl.jaas.config", login));
+        return settings;
+    }
+
+    private void readCompressedRecord(ServerProcess node, String database) throws Exception {
+        Map<String, Object> settings = kafkaSettings(database);
         try (Admin admin = Admin.create(settings)) {
             admin.createTopics(List.of(new NewTopic("t", 1, (short) 1))).all().get();
         }
@@ -633,7 +854,9 @@ final class MemoryBudgetIT {
                 .append(Configs.singleNode("us-1", folder.resolve("data"))
                         .replace("us: {nodes:", "us: {groups: " + groups + ", nodes:")
                         .replace("127.0.0.1:7400", peer)
-                        .replace("listen: {", "listen: {kafka: \"127.0.0.1:" + kafkaPort + "\", ")
+                        .replace(
+                                "listen: {",
+                                "listen: {console: \"127.0.0.1:0\", kafka: \"127.0.0.1:" + kafkaPort + "\", ")
                         .replace("peer: \"127.0.0.1:0", "peer: \"" + peer));
         for (String database : List.of("quiet", "a", "b", "c", "d")) {
             yaml.append("  %s: {home: us, users: {default: {token: %s}}}\n".formatted(database, tokenOf(database)));
