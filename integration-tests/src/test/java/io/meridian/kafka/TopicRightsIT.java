@@ -10,6 +10,7 @@ import io.meridian.cluster.Tenants;
 import io.meridian.cluster.Tenants.Tenant;
 import io.meridian.testkit.Await;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TransactionListing;
@@ -91,7 +92,12 @@ class TopicRightsIT {
                 .isTrue();
     }
 
+    /** Each stored id changes the database's size. Other work of the node may change it too, but not every time. */
     private boolean storesProducerId(SaslUser user) {
+        return Stream.of(1, 2, 3).allMatch(_ -> growsWithProducerId(user));
+    }
+
+    private boolean growsWithProducerId(SaslUser user) {
         String before = usedMemory();
         try (RawKafka raw = user.connect(kafka.clients())) {
             var request = new InitProducerIdRequestData().setTransactionalId(null);
