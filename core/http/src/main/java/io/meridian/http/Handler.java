@@ -14,4 +14,8 @@ public interface Handler {
      * exception is logged and reported as status 500.
      */
     CompletionStage<Response> handle(Request request);
+
+    /** The handler of a request whose credential is checked only after its body has arrived. */
+    @FunctionalInterface
+    interface Unverified extends Handler {}
 }

@@ -57,7 +57,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     /**
      * Limit (management): Requests with a large body | {LARGE_BODIES_MAX} above {SMALL_BODY_BYTES_MAX} at once, per
-     * port | 503
+     * port. Half are reserved for credentials that the node already knows | 503
      */
     static final int LARGE_BODIES_MAX = 32;
 
@@ -217,7 +217,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         long size = (long) body.size() + content.content().readableBytes();
         checkBodySize(current, size);
         if (size > SMALL_BODY_BYTES_MAX && !hasLargeBody) {
-            hasLargeBody = largeBodies.tryAcquire();
+            // Anyone can make up a credential, and then stall in the middle of a body.
+            int reserved = current.handler() instanceof Handler.Unverified ? LARGE_BODIES_MAX / 2 : 0;
+            hasLargeBody = largeBodies.availablePermits() > reserved && largeBodies.tryAcquire();
             if (!hasLargeBody) {
                 throw new HttpException(
                         HttpResponseStatus.SERVICE_UNAVAILABLE, "this node is handling too many large requests");

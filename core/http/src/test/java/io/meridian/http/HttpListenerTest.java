@@ -62,11 +62,8 @@ final class HttpListenerTest {
                         Route.GET,
                         "/large",
                         _ -> Response.text(OK, "x".repeat(LARGE_BYTES)).now()),
-                Route.authenticated(Route.POST, "/uploads", 1 << 20, _ -> _ -> {
-                    CompletableFuture<Response> response = new CompletableFuture<>();
-                    uploads.add(response);
-                    return response;
-                }),
+                Route.authenticated(Route.POST, "/uploads", 1 << 20, _ -> this::upload),
+                Route.authenticated(Route.POST, "/unverified", 1 << 20, _ -> (Handler.Unverified) this::upload),
                 Route.anonymous(Route.GET, "/bug", _ -> {
                     throw new IllegalStateException("secret");
                 }),
@@ -87,6 +84,15 @@ final class HttpListenerTest {
                         })));
         return HttpListener.start(
                 "127.0.0.1", 0, routes, new HttpListener.Options("test", 64, timeout, ErrorFormat.JSON, _ -> {}));
+    }
+
+    private CompletionStage<Response> upload(Request request) {
+        if (request.headers().contains("X-Now")) {
+            return Response.text(OK, "").now();
+        }
+        CompletableFuture<Response> response = new CompletableFuture<>();
+        uploads.add(response);
+        return response;
     }
 
     private CompletionStage<Response> stream(BodyStream chunks) {
@@ -126,6 +132,20 @@ final class HttpListenerTest {
 
             responses.forEach(response -> response.complete(Response.text(OK, "")));
         }
+    }
+
+    @Test
+    void unverifiedCallersLeaveHalfOfTheLargeBodiesToOthers() throws Exception {
+        int bytes = HttpConnection.SMALL_BODY_BYTES_MAX + 1;
+        String rest = "Content-Length: " + bytes + "\r\n" + CLOSE + "x".repeat(bytes);
+        for (int i = 0; i < HttpConnection.LARGE_BODIES_MAX / 2; i++) {
+            try (Socket _ = send(listener, "POST /unverified HTTP/1.1\r\n" + rest)) {
+                var _ = uploads.take();
+            }
+        }
+
+        assertThat(exchange("POST /unverified HTTP/1.1\r\nX-Now: 1\r\n" + rest)).startsWith("HTTP/1.1 503 ");
+        assertThat(exchange("POST /uploads HTTP/1.1\r\nX-Now: 1\r\n" + rest)).startsWith("HTTP/1.1 200 ");
     }
 
     @Test

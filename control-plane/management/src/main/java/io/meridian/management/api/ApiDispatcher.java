@@ -104,8 +104,9 @@ public final class ApiDispatcher {
             return request -> start(anyone.quotas(), () -> handleAnonymous(endpoint, anyone, request));
         }
         Logins.Attempt attempt = logins.begin(head);
-        return request -> logins.resolve(attempt, request)
+        Handler handler = request -> logins.resolve(attempt, request)
                 .thenCompose(caller -> start(caller.quotas(), () -> handle(endpoint, attempt, caller, request)));
+        return attempt.known().isPresent() ? handler : (Handler.Unverified) handler::handle;
     }
 
     private CompletableFuture<Response> start(List<Quota> quotas, Supplier<Response> work) {
