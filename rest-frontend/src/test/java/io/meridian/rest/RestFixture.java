@@ -16,6 +16,7 @@ import io.meridian.router.embedding.Embeddings;
 import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.listener.ClientTls;
 import io.meridian.router.testing.EngineReplica;
+import io.meridian.router.testing.RouterHost;
 import io.meridian.router.testing.SilentConnection;
 import io.meridian.router.testing.SingleNode;
 import io.meridian.router.token.SessionToken;
@@ -86,6 +87,7 @@ public final class RestFixture implements AutoCloseable {
             Routes routes,
             ClientOrigins origins) {
         this.node = node;
+        ((RouterHost) node.router().host()).limitReplies(limits.replyBytesMax());
         try {
             server = new RestServer(
                     node.router(),

@@ -3,7 +3,6 @@ package io.meridian.router.propose;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
-import io.meridian.engine.ReplySize;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
@@ -28,6 +27,7 @@ import io.meridian.router.stats.SessionTraces;
 import io.meridian.router.trace.Trace;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -150,6 +150,7 @@ public final class ProposalBuffer {
      *
      * @param size its size in a log entry
      * @param heapBytes the estimated memory held until it is answered
+     * @param itemWrites which of its commands write, if the reply limit applies to each; null if it applies to the sum
      */
     public long transaction(
             BatchClient client,
@@ -160,12 +161,16 @@ public final class ProposalBuffer {
             boolean addsNothing,
             boolean hasReads,
             int size,
-            long heapBytes) {
+            long heapBytes,
+            @Nullable BitSet itemWrites) {
         separateDeletions(addsNothing);
         InflightBatch batch = batchFor(database, size);
         batch.batch.provenance(client.provenance());
         batch.batch.transaction(database, transaction, addsNothing);
         batch.reading.set(batch.sinks.size(), hasReads);
+        if (itemWrites != null) {
+            batch.itemWrites.put(batch.sinks.size(), itemWrites);
+        }
         append(batch, client, sink, spec, size, heapBytes + (hasReads ? COPIED_PER_BYTE * size : 0));
         return batch.batch.sequence();
     }
@@ -372,7 +377,7 @@ public final class ProposalBuffer {
             long bytesMax = context.host().replyBytesMax();
             Reply[] replies = new Reply[given.length];
             for (int i = 0; i < given.length; i++) {
-                replies[i] = ReplySize.bounded(given[i], bytesMax, !batch.isRead(i));
+                replies[i] = batch.bounded(i, given[i], bytesMax);
             }
             return replies;
         }

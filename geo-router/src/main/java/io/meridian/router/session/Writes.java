@@ -16,6 +16,7 @@ import io.meridian.router.budget.TimeBudgets;
 import io.meridian.router.common.Backpressure;
 import io.meridian.router.common.ClientState;
 import io.meridian.router.common.Connection;
+import io.meridian.router.common.Frontend;
 import io.meridian.router.common.Loop;
 import io.meridian.router.common.NodeContext;
 import io.meridian.router.common.ReplySink;
@@ -229,6 +230,9 @@ public final class Writes implements BatchClient {
      */
     void send(Transaction transaction, Multi queued, int bytes, long heapBytes, ReplySink sink) {
         pubSub.reports().flush();
+        // Only RESP limits the replies together. An error in their place would also skip the local commands, and the
+        // wait for a revocation.
+        boolean isOneReply = login.frontend().equals(Frontend.RESP) && !queued.changesSession();
         wrote(proposalBuffer()
                 .transaction(
                         this,
@@ -239,7 +243,8 @@ public final class Writes implements BatchClient {
                         queued.addsNothing(),
                         queued.hasReads(),
                         bytes,
-                        heapBytes));
+                        heapBytes,
+                        isOneReply ? null : queued.writePositions()));
     }
 
     private void wrote(long sequence) {

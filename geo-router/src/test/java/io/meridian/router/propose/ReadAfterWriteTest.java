@@ -8,6 +8,7 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.ReplySize;
 import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.command.Command;
+import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.metadata.Catalog;
@@ -99,6 +100,22 @@ class ReadAfterWriteTest {
 
         assertThat(replies).containsExactly(ReplySize.tooLarge(large, 100, true), Reply.NIL);
         assertThat(given).containsExactly(large, Reply.NIL);
+    }
+
+    @Test
+    void theReplyOfAnInternalCommandMayExceedTheClientsLimit() {
+        ((RouterHost) router.host()).limitReplies(100);
+        replica.follow("us-2");
+        Args line = Args.of("MERIDIAN", "REFUSE", "x");
+        Spec internal = router.commands().require(line).spec();
+        proposalBuffer.write(Routers.senderOf(session), replies::add, 0, 0, internal, line, true);
+        time.settle();
+        Reply large = Reply.Bulk.of("v".repeat(101));
+
+        peers.completions.getFirst().applied(new Reply[] {large}, EngineReplica.INCARNATION, 0, false);
+        time.settle();
+
+        assertThat(replies).containsExactly(large);
     }
 
     private void readAtAnOldLeader() {
