@@ -139,7 +139,7 @@ final class SoleVoterIT {
             String failover = "admin failover --group " + region + "/0 --to ";
 
             assertThatThrownBy(() -> cluster.start(damaged))
-                    .hasMessageContainingAll(replica.toString(), "move the directory away, start the node", failover);
+                    .hasMessageContainingAll("move " + replica + " away, start the node", failover);
             Files.move(replica, folder.resolve("away"));
             cluster.start(damaged);
             run(cluster, damaged, failover + region);
