@@ -15,7 +15,6 @@ import io.meridian.testkit.ServerProcess;
 import io.meridian.testkit.SourceTree;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import java.io.BufferedOutputStream;
-import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,13 +26,11 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -50,35 +47,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.SaslAuthenticateRequestData;
-import org.apache.kafka.common.message.SaslHandshakeRequestData;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.CompressionType;
-import org.apache.kafka.common.record.internal.DefaultRecordBatch;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.Records;
-import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.requests.AbstractRequest;
-import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.requests.ProduceRequest;
-import org.apache.kafka.common.requests.RequestHeader;
-import org.apache.kafka.common.requests.SaslAuthenticateRequest;
-import org.apache.kafka.common.requests.SaslHandshakeRequest;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.xerial.snappy.Snappy;
 
 /** The largest requests meet a node with the smallest supported heap, whose keys are near their supported limit. */
 @Tag("long")
@@ -331,7 +309,7 @@ final class MemoryBudgetIT {
     /** These loads have peaks on the event loops, the threads for long reads, the applier and the other ports. */
     @Test
     void thePeaksOfAllThreadsAtOnceCannotExhaustTheHeap() throws Exception {
-        ByteBuffer batch = newSnappyBlock();
+        SnappyProducer producer = new SnappyProducer(kafkaPort);
         try (ServerProcess node = start();
                 Client client = client(node, "a")) {
             assertThat(client.run("SETRANGE dumped 60000000 x")).isEqualTo("60000001");
@@ -346,7 +324,7 @@ final class MemoryBudgetIT {
                             (_, _) -> dumpInEntries(node),
                             MemoryBudgetIT::readMillionItems,
                             MemoryBudgetIT::pipelineVectorFilters,
-                            (_, database) -> produceSnappyBlocks(batch, database),
+                            (_, database) -> produceSnappyBlocks(producer, database),
                             this::leaveManagementBodiesUnfinished,
                             MemoryBudgetIT::runLargeWriteScripts));
         } finally {
@@ -518,68 +496,18 @@ final class MemoryBudgetIT {
         }
     }
 
-    /** Each batch is one block of 60 MiB, as librdkafka would send it, which Java's producer cannot. */
-    private void produceSnappyBlocks(ByteBuffer batch, String database) throws Exception {
+    private void produceSnappyBlocks(SnappyProducer producer, String database) throws Exception {
         try (Admin admin = Admin.create(kafkaSettings(database))) {
             NewTopic topic = new NewTopic("t", 1, (short) 1).configs(Map.of("max.message.bytes", "4000000"));
             admin.createTopics(List.of(topic)).all().get();
         }
-        ProduceRequestData produce = new ProduceRequestData().setAcks((short) 1).setTimeoutMs(60_000);
-        produce.topicData()
-                .add(new ProduceRequestData.TopicProduceData()
-                        .setName("t")
-                        .setPartitionData(List.of(new ProduceRequestData.PartitionProduceData()
-                                .setRecords(MemoryRecords.readableRecords(batch.duplicate())))));
         for (int i = 0; i < ROUNDS; i++) {
             // The node disconnects a client whose request waits for long while others need its budget.
-            Await.until("the batch to be accepted", Duration.ofMinutes(3), () -> tryProduce(produce, database));
+            Await.until(
+                    "the batch to be accepted",
+                    Duration.ofMinutes(3),
+                    () -> producer.trySend(database, tokenOf(database), "t"));
         }
-    }
-
-    private boolean tryProduce(ProduceRequestData produce, String database) {
-        try (Socket socket = connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), kafkaPort))) {
-            var _ = exchange(
-                    socket, new SaslHandshakeRequest(new SaslHandshakeRequestData().setMechanism("PLAIN"), (short) 1));
-            byte[] login = ("\0" + database + "\0" + tokenOf(database)).getBytes(StandardCharsets.UTF_8);
-            var _ = exchange(
-                    socket,
-                    new SaslAuthenticateRequest(new SaslAuthenticateRequestData().setAuthBytes(login), (short) 1));
-            assertThat(exchange(socket, new ProduceRequest(produce, (short) 7)).errorCounts())
-                    .containsOnlyKeys(Errors.NONE);
-            return true;
-        } catch (IOException disconnected) {
-            return false;
-        }
-    }
-
-    private static ByteBuffer newSnappyBlock() throws IOException {
-        SimpleRecord[] records = Collections.nCopies(
-                        60, new SimpleRecord(System.currentTimeMillis(), new byte[1 << 20]))
-                .toArray(SimpleRecord[]::new);
-        byte[] plain = Utils.toArray(
-                MemoryRecords.withRecords(Compression.NONE, records).buffer());
-        int headerBytes = DefaultRecordBatch.RECORD_BATCH_OVERHEAD;
-        byte[] block = Snappy.compress(Arrays.copyOfRange(plain, headerBytes, plain.length));
-        ByteBuffer batch = ByteBuffer.allocate(headerBytes + block.length)
-                .put(plain, 0, headerBytes)
-                .put(block)
-                .flip();
-        int attributesAt = DefaultRecordBatch.CRC_OFFSET + Integer.BYTES;
-        batch.putInt(Records.SIZE_OFFSET, batch.limit() - Records.LOG_OVERHEAD)
-                .putShort(attributesAt, CompressionType.SNAPPY.id);
-        CRC32C checksum = new CRC32C();
-        checksum.update(batch.duplicate().position(attributesAt));
-        return batch.putInt(DefaultRecordBatch.CRC_OFFSET, (int) checksum.getValue());
-    }
-
-    private static AbstractResponse exchange(Socket socket, AbstractRequest request) throws IOException {
-        RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "test", 0);
-        byte[] frame = Utils.toArray(request.serializeWithHeader(header));
-        DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-        out.writeInt(frame.length);
-        out.write(frame);
-        DataInputStream in = new DataInputStream(socket.getInputStream());
-        return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(in.readInt())), header);
     }
 
     /** Together, the databases take nearly all connections of the port. */
