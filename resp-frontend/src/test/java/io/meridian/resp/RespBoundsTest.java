@@ -7,7 +7,6 @@ import io.meridian.engine.Reply;
 import io.meridian.router.LoopContext;
 import io.meridian.router.common.Frontend;
 import io.meridian.router.listener.ClientOrigins;
-import io.meridian.router.testing.RouterHost;
 import io.meridian.router.testing.SingleNode;
 import io.meridian.time.NodeClock;
 import io.netty.channel.Channel;
@@ -116,21 +115,6 @@ class RespBoundsTest {
             assertThat(client.readLine()).isEqualTo("+OK");
             assertThat(client.readLine()).isEqualTo("*1");
             assertThat(client.readUntil(label)).contains("long");
-        }
-    }
-
-    @Test
-    void aTransactionWithAnOversizedReplyStillRunsItsLocalCommands() {
-        SingleNode node = SingleNode.open();
-        ((RouterHost) node.router().host()).limitReplies(1000);
-        try (RespFixture small = new RespFixture(node, new RespLimits(1 << 20, 1000, 4 << 20, 1000, 100, 10));
-                RawClient client = small.connect()) {
-            String set = "SET long " + "v".repeat(1001);
-            client.lines("MULTI", set, "GET long", "EXEC");
-            assertThat(client.readUntil("Limit: 1000")).contains("+QUEUED\r\n-UNKNOWN applied, but");
-
-            client.lines("MULTI", set, "GET long", "CLIENT SETNAME kept", "EXEC", "CLIENT GETNAME", "ECHO end");
-            assertThat(client.readUntil("end\r\n")).contains("$4\r\nkept\r\n");
         }
     }
 

@@ -16,7 +16,6 @@ import io.meridian.router.embedding.Embeddings;
 import io.meridian.router.listener.ClientOrigins;
 import io.meridian.router.listener.ClientTls;
 import io.meridian.router.testing.EngineReplica;
-import io.meridian.router.testing.RouterHost;
 import io.meridian.router.testing.SilentConnection;
 import io.meridian.router.testing.SingleNode;
 import io.meridian.router.token.SessionToken;
@@ -87,7 +86,6 @@ public final class RestFixture implements AutoCloseable {
             Routes routes,
             ClientOrigins origins) {
         this.node = node;
-        ((RouterHost) node.router().host()).limitReplies(limits.replyBytesMax());
         try {
             server = new RestServer(
                     node.router(),

@@ -3,9 +3,7 @@ package io.meridian.router.propose;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
-import io.meridian.engine.ReplySize;
 import io.meridian.engine.command.CommandTable;
-import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CommandBatch.ItemTime;
@@ -16,9 +14,7 @@ import io.meridian.router.local.BlockedClients;
 import io.meridian.router.stats.SessionTraces;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,8 +32,6 @@ final class InflightBatch {
     final List<Name> blockedKeys = new ArrayList<>(0);
     // The positions of the commands that read, as indexes into the sinks.
     final BitSet reading = new BitSet();
-    // By position, the transactions whose replies are limited one by one, each with the commands that write.
-    final Map<Integer, BitSet> itemWrites = new HashMap<>();
     // The positions of withdrawn writes, which are neither answered nor resent.
     BitSet withdrawn = NONE;
     // The traces of sampled commands; null for nearly all batches.
@@ -156,20 +150,6 @@ final class InflightBatch {
 
     boolean isRead(int position) {
         return batch.items().get(position).query() != null;
-    }
-
-    /** Applies the clients' reply limit to the command at a position. Any thread, once the batch has been sent. */
-    Reply bounded(int position, Reply reply, long bytesMax) {
-        if (!ReplySize.exceeds(reply, bytesMax) || commands.get(position).has(Flag.FROM_NODES)) {
-            return reply;
-        }
-        BitSet writes = itemWrites.get(position);
-        if (writes == null || !(reply instanceof Reply.Array all)) {
-            return ReplySize.tooLarge(reply, bytesMax, !isRead(position));
-        }
-        List<Reply> items = new ArrayList<>();
-        all.items().forEach(item -> items.add(ReplySize.bounded(item, bytesMax, writes.get(items.size()))));
-        return new Reply.Array(items);
     }
 
     Args lineOfRead(int position) {

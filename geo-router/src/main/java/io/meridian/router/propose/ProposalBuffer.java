@@ -27,7 +27,6 @@ import io.meridian.router.stats.SessionTraces;
 import io.meridian.router.trace.Trace;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -68,6 +67,7 @@ public final class ProposalBuffer {
     private final AwakeDatabases awake = new AwakeDatabases();
     private final BufferBudget budget;
     private final BufferBudget readBudget;
+    private final ReplyHandover handover;
     private @Nullable InflightBatch open;
     // Set when the leader rejects writes because its disk is full. Cleared when it accepts one again.
     private boolean isDiskFull;
@@ -94,6 +94,7 @@ public final class ProposalBuffer {
         this.budget = new BufferBudget(context.budget());
         this.readBudget = new BufferBudget(context.budget());
         this.loop = loop;
+        this.handover = new ReplyHandover(loop, context.environment());
         this.route = route;
         this.peers = peers;
         this.blockedClients = blockedClients;
@@ -150,7 +151,6 @@ public final class ProposalBuffer {
      *
      * @param size its size in a log entry
      * @param heapBytes the estimated memory held until it is answered
-     * @param itemWrites which of its commands write, if the reply limit applies to each; null if it applies to the sum
      */
     public long transaction(
             BatchClient client,
@@ -161,16 +161,12 @@ public final class ProposalBuffer {
             boolean addsNothing,
             boolean hasReads,
             int size,
-            long heapBytes,
-            @Nullable BitSet itemWrites) {
+            long heapBytes) {
         separateDeletions(addsNothing);
         InflightBatch batch = batchFor(database, size);
         batch.batch.provenance(client.provenance());
         batch.batch.transaction(database, transaction, addsNothing);
         batch.reading.set(batch.sinks.size(), hasReads);
-        if (itemWrites != null) {
-            batch.itemWrites.put(batch.sinks.size(), itemWrites);
-        }
         append(batch, client, sink, spec, size, heapBytes + (hasReads ? COPIED_PER_BYTE * size : 0));
         return batch.batch.sequence();
     }
@@ -324,6 +320,7 @@ public final class ProposalBuffer {
         private final InflightBatch batch;
         private final int ticket;
         private final long sentNanos;
+        private final Thread loopThread = Thread.currentThread();
         private List<ItemTime> times = List.of();
         private Optional<CommandBatch.Stages> stages = Optional.empty();
 
@@ -361,25 +358,20 @@ public final class ProposalBuffer {
         }
 
         @Override
-        public void applied(Reply[] given, long incarnation, long index, boolean isDuplicate) {
-            Reply[] replies = bounded(given);
-            loop.run(() -> {
+        public void applied(Reply[] replies, long incarnation, long index, boolean isDuplicate) {
+            Runnable delivery = () -> {
                 if (batch.ticket == ticket) {
                     batch.recordTimes(times, replies, context.commands());
                     recordTrips(index);
                 }
                 onAnswer(batch, ticket, replies, incarnation, index, isDuplicate);
-            });
-        }
-
-        /** Drops oversized replies now, because nothing counts their memory while they wait for a busy event loop. */
-        private Reply[] bounded(Reply[] given) {
-            long bytesMax = context.host().replyBytesMax();
-            Reply[] replies = new Reply[given.length];
-            for (int i = 0; i < given.length; i++) {
-                replies[i] = batch.bounded(i, given[i], bytesMax);
+            };
+            // Another node's answer arrives on a thread that must not block.
+            if (node().equals(context.self()) && !Thread.currentThread().equals(loopThread)) {
+                handover.pass(replies, delivery);
+            } else {
+                loop.run(delivery);
             }
-            return replies;
         }
 
         @Override

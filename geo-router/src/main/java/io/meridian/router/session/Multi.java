@@ -21,7 +21,6 @@ import io.meridian.engine.keyspace.GroupKeys;
 import io.meridian.router.common.Access;
 import io.meridian.router.common.RedactedArgs;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -304,18 +303,6 @@ public final class Multi {
 
     boolean hasWrites() {
         return writes;
-    }
-
-    /** The positions of the writes among the commands that the group runs. */
-    BitSet writePositions() {
-        BitSet positions = new BitSet();
-        int position = 0;
-        for (Queued queued : queue) {
-            if (!(queued.command() instanceof Command.Local)) {
-                positions.set(position++, queued.command() instanceof Command.Write);
-            }
-        }
-        return positions;
     }
 
     /** Whether the commands can only shrink the data. */

@@ -16,7 +16,6 @@ import io.meridian.router.budget.TimeBudgets;
 import io.meridian.router.common.Backpressure;
 import io.meridian.router.common.ClientState;
 import io.meridian.router.common.Connection;
-import io.meridian.router.common.Frontend;
 import io.meridian.router.common.Loop;
 import io.meridian.router.common.NodeContext;
 import io.meridian.router.common.ReplySink;
@@ -230,9 +229,6 @@ public final class Writes implements BatchClient {
      */
     void send(Transaction transaction, Multi queued, int bytes, long heapBytes, ReplySink sink) {
         pubSub.reports().flush();
-        // Only RESP limits the replies together. An error in their place would also skip the local commands, and the
-        // wait for a revocation.
-        boolean isOneReply = login.frontend().equals(Frontend.RESP) && !queued.changesSession();
         wrote(proposalBuffer()
                 .transaction(
                         this,
@@ -243,8 +239,7 @@ public final class Writes implements BatchClient {
                         queued.addsNothing(),
                         queued.hasReads(),
                         bytes,
-                        heapBytes,
-                        isOneReply ? null : queued.writePositions()));
+                        heapBytes));
     }
 
     private void wrote(long sequence) {

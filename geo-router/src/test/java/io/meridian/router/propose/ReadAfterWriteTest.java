@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
-import io.meridian.engine.ReplySize;
 import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.command.Command;
-import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.metadata.Catalog;
@@ -74,48 +72,6 @@ class ReadAfterWriteTest {
     void readIsRejectedAtTheEventualLevelToo() {
         session.consistencyControl().level(Consistency.EVENTUAL);
         readAtAnOldLeader();
-    }
-
-    @Test
-    void anOversizedReplyDoesNotReachTheEventLoop() {
-        ((RouterHost) router.host()).limitReplies(100);
-        replica.follow("us-2");
-        Args pop = Args.of("LPOP", "k");
-        for (int i = 0; i < 2; i++) {
-            proposalBuffer.write(
-                    Routers.senderOf(session),
-                    replies::add,
-                    0,
-                    0,
-                    router.commands().require(pop).spec(),
-                    pop,
-                    true);
-        }
-        time.settle();
-        Reply large = Reply.Bulk.of("v".repeat(101));
-        Reply[] given = {large, Reply.NIL};
-
-        peers.completions.getFirst().applied(given, EngineReplica.INCARNATION, 0, false);
-        time.settle();
-
-        assertThat(replies).containsExactly(ReplySize.tooLarge(large, 100, true), Reply.NIL);
-        assertThat(given).containsExactly(large, Reply.NIL);
-    }
-
-    @Test
-    void theReplyOfAnInternalCommandMayExceedTheClientsLimit() {
-        ((RouterHost) router.host()).limitReplies(100);
-        replica.follow("us-2");
-        Args line = Args.of("MERIDIAN", "REFUSE", "x");
-        Spec internal = router.commands().require(line).spec();
-        proposalBuffer.write(Routers.senderOf(session), replies::add, 0, 0, internal, line, true);
-        time.settle();
-        Reply large = Reply.Bulk.of("v".repeat(101));
-
-        peers.completions.getFirst().applied(new Reply[] {large}, EngineReplica.INCARNATION, 0, false);
-        time.settle();
-
-        assertThat(replies).containsExactly(large);
     }
 
     private void readAtAnOldLeader() {

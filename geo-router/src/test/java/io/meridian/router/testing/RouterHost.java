@@ -21,8 +21,6 @@ public final class RouterHost implements Host {
     private final CommandTable commands;
     private Response digests = Reply.EMPTY_ARRAY;
 
-    private long replyBytesMax = Long.MAX_VALUE;
-
     public RouterHost() {
         this(AllCommands.TABLE);
     }
@@ -30,15 +28,6 @@ public final class RouterHost implements Host {
     /** Uses another version's command table. */
     RouterHost(CommandTable commands) {
         this.commands = commands;
-    }
-
-    public void limitReplies(long bytes) {
-        replyBytesMax = bytes;
-    }
-
-    @Override
-    public long replyBytesMax() {
-        return replyBytesMax;
     }
 
     @Override

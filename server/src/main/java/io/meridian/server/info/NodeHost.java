@@ -41,7 +41,6 @@ public final class NodeHost implements Host {
     private final GroupsReport groups;
     private final NodeReport report;
     private final RegionReport region;
-    private final long replyBytesMax;
 
     /** @param router the node's router, which is built from this host and exists before the first request */
     public NodeHost(
@@ -53,7 +52,6 @@ public final class NodeHost implements Host {
             Supplier<Topology> topology) {
         this.router = router;
         this.store = store;
-        this.replyBytesMax = config.limits().replyBytes();
         this.tenant = new TenantReport(router, limits, store.fairShares());
         Supplier<ClientStats> figures = () -> router.get().sessions().stats();
         this.settings = new NodeSettings(
@@ -167,11 +165,6 @@ public final class NodeHost implements Host {
     @Override
     public long memoryBytesMax(int database) {
         return store.memoryRules().residentBytesMaxOf(database);
-    }
-
-    @Override
-    public long replyBytesMax() {
-        return replyBytesMax;
     }
 
     @Override

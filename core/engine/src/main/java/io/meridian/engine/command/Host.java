@@ -49,11 +49,6 @@ public interface Host {
         return Long.MAX_VALUE;
     }
 
-    /** The longest reply that this node sends to a client, in bytes. */
-    default long replyBytesMax() {
-        return Long.MAX_VALUE;
-    }
-
     /** MEMORY STATS, with Redis' field names. */
     Reply memoryStats(Session session, DatabaseCounts counts);
 
