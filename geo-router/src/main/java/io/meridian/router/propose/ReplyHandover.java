@@ -6,6 +6,7 @@ import io.meridian.engine.ReplySize;
 import io.meridian.router.common.Environment;
 import io.meridian.router.common.Loop;
 import java.time.Duration;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -21,7 +22,7 @@ final class ReplyHandover {
      */
     static final long BYTES_MAX = 8L << 20;
 
-    /** A loop that has stopped never takes them. */
+    /** Below the deadline of the entries that are in flight meanwhile. */
     private static final Duration WAIT_MAX = Duration.ofSeconds(10);
 
     private static final long POLL_NANOS = 200_000;
@@ -30,6 +31,8 @@ final class ReplyHandover {
     private final Loop loop;
     private final Environment environment;
     private final AtomicLong waitingBytes = new AtomicLong();
+    // Set when a wait times out. Nothing waits again until the loop has made progress.
+    private volatile boolean isStuck;
 
     ReplyHandover(Loop loop, Environment environment) {
         this.loop = loop;
@@ -40,19 +43,33 @@ final class ReplyHandover {
     void pass(Reply[] replies, Runnable delivery) {
         long bytes = sizeOf(replies);
         long waiting = waitingBytes.addAndGet(bytes);
-        loop.run(() -> {
-            try {
-                delivery.run();
-            } finally {
-                waitingBytes.addAndGet(-bytes);
-            }
-        });
+        try {
+            loop.runOrReject(() -> {
+                try {
+                    delivery.run();
+                } finally {
+                    waitingBytes.addAndGet(-bytes);
+                    isStuck = false;
+                }
+            });
+        } catch (RejectedExecutionException stopped) {
+            // Its sessions have ended with it.
+            waitingBytes.addAndGet(-bytes);
+            return;
+        }
         if (waiting > BYTES_MAX) {
-            long startNanos = environment.clock().nanos();
-            while (waitingBytes.get() > BYTES_MAX
-                    && !Thread.currentThread().isInterrupted()
-                    && environment.clock().nanos() - startNanos < WAIT_MAX.toNanos()) {
-                environment.clock().park(POLL_NANOS);
+            awaitRoom();
+        }
+    }
+
+    private void awaitRoom() {
+        long startNanos = environment.clock().nanos();
+        while (waitingBytes.get() > BYTES_MAX
+                && !isStuck
+                && !Thread.currentThread().isInterrupted()) {
+            environment.clock().park(POLL_NANOS);
+            if (environment.clock().nanos() - startNanos > WAIT_MAX.toNanos()) {
+                isStuck = true;
             }
         }
     }

@@ -7,6 +7,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
 import io.meridian.router.common.Environment;
 import io.meridian.router.common.Loop;
+import io.meridian.router.testing.ManualTime;
 import io.meridian.testkit.Await;
 import io.meridian.time.NodeClock;
 import java.util.concurrent.CompletableFuture;
@@ -42,5 +43,17 @@ final class ReplyHandoverTest {
         }
 
         assertThat(delivered).hasValue(10);
+    }
+
+    @Test
+    void nothingWaitsForALoopThatHasStopped() {
+        Reply[] replies = {new Reply.Bulk(Bytes.of(new byte[(int) ReplyHandover.BYTES_MAX + 1]))};
+        ManualTime time = new ManualTime();
+        ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
+        loop.close();
+
+        new ReplyHandover(new Loop(loop, 1), time.environment(() -> 1)).pass(replies, () -> {});
+
+        assertThat(time.nanos()).isEqualTo(new ManualTime().nanos());
     }
 }

@@ -377,7 +377,7 @@ public final class CommandBatch {
      */
     public record Stages(long waitNanos, long commitNanos, long applyNanos) {}
 
-    /** Receives a batch's outcome once, on any thread; must not block. */
+    /** Receives a batch's outcome once, on any thread. Only {@code applied} may block, which holds up the group. */
     public interface Completion {
         /**
          * Called when the batch has been applied, now or by an earlier copy.
