@@ -107,10 +107,10 @@ public interface KeyspaceView {
 
     /**
      * Counts heap that a read is about to use for its reply or its working data. Beyond a small amount, a short query
-     * becomes a long one, and a long one draws from the node's budget. A log entry is never refused, but may wait for
-     * its turn.
+     * becomes a long one, and a long one draws from the node's budget. A log entry may wait for its turn. The bytes
+     * must be the same on all replicas, because a script or transaction fails beyond its entry's heap limit.
      *
-     * @throws CommandException if the node has no room
+     * @throws CommandException if there is no room
      */
     void expectMemory(long bytes);
 

@@ -411,6 +411,9 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
             return;
         }
         if (isReplicated()) {
+            if (keys.isAtomic() && keys.budget().exceedsHeap(counter.expectedBytes)) {
+                throw new CommandException(scriptWork().reachLimit(EntryBudget.NO_HEAP));
+            }
             keys.readers().expectMemory(bytes);
             return;
         }

@@ -227,8 +227,11 @@ public final class EntryBudget {
         keep(Math.max(0, endGrowth + Math.max(ownReplyBytes, replyBytes)));
     }
 
-    /** An item that stays within its own length and its share is never refused for what others hold. */
-    private boolean exceedsHeap(long more) {
+    /**
+     * Whether the current item must fail with {@link #NO_HEAP} before it allocates this much more. An item that stays
+     * within its own length and its share is never refused for what others hold.
+     */
+    public boolean exceedsHeap(long more) {
         long itemBytes = growthWithRetained() + heldBytes + replyBytes + more;
         boolean exceeds = itemBytes > ownBytes + SHARE_BYTES && keptBytes + itemBytes > heapBytesMax;
         hasExceededHeap |= exceeds;

@@ -3,6 +3,8 @@ package io.meridian.engine.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
+import io.meridian.engine.Errors;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.CommandBatch;
@@ -12,9 +14,11 @@ import io.meridian.engine.entry.Section;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.memory.EntryBudget;
 import io.meridian.engine.testing.Batches;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -75,6 +79,26 @@ class HeapLimitTest {
 
         assertThat(replies.getLast().toString()).contains("EXECABORT", "needs more heap");
         group.run("EXISTS marker").is(Reply.ZERO);
+    }
+
+    @Test
+    void aReplyWithoutRoomIsRefusedBeforeItIsBuilt() {
+        assertThat(eval(GROW)).isEqualTo(Reply.ONE);
+        List<Transaction.Step> steps = Stream.of("SET marker 1", "DUMP grown", "DUMP grown")
+                .<Transaction.Step>map(command -> new Transaction.Queued(0, group.line(command)))
+                .toList();
+        LongUnaryOperator allocatedBy = count -> {
+            var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+            long before = threads.getCurrentThreadAllocatedBytes();
+            Transaction transaction = new Transaction(List.of(), steps.subList(0, (int) count));
+            Reply reply =
+                    apply(batch -> batch.transaction(0, transaction, false)).getLast();
+            assertThat(reply.equals(Errors.execAborted(EntryBudget.NO_HEAP.line())))
+                    .isEqualTo(count == 3);
+            return threads.getCurrentThreadAllocatedBytes() - before;
+        };
+
+        assertThat(allocatedBy.applyAsLong(3)).isLessThan(allocatedBy.applyAsLong(2) + 4_000_000);
     }
 
     @Test
