@@ -4,12 +4,15 @@ package io.meridian.kafka.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.segment.BatchBuilder;
 import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.topic.Append;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -36,6 +39,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.xerial.snappy.Snappy;
+import org.xerial.snappy.SnappyOutputStream;
 
 /** Compares the checks and the decoding of random batches with Kafka's own code. {@code -Dseed} repeats a run. */
 class BatchCheckerTest {
@@ -153,6 +158,35 @@ class BatchCheckerTest {
         byte[] batch = Arrays.copyOf(batchOf(CompressionType.SNAPPY, new SimpleRecord(1, new byte[1])), 70);
         ByteBuffer.wrap(batch).put(BatchHeader.BYTES, new byte[] {-1, -1, -1, -1, 7});
         assertThat(errorOf(sealed(batch))).isEqualTo(Errors.INVALID_RECORD);
+    }
+
+    @Test
+    void largeSnappyBlocksAreExpandedOutsideTheHeap() throws IOException {
+        SimpleRecord megabyte = new SimpleRecord(1, new byte[1 << 20]);
+        byte[] plain =
+                batchOf(CompressionType.NONE, Collections.nCopies(40, megabyte).toArray(SimpleRecord[]::new));
+        byte[] records = Arrays.copyOfRange(plain, BatchHeader.BYTES, plain.length);
+        ByteArrayOutputStream framed = new ByteArrayOutputStream();
+        try (OutputStream out = new SnappyOutputStream(framed, 16 << 20)) {
+            out.write(records);
+        }
+        Function<byte[], byte[]> batchWith =
+                compressed -> sealed(ByteBuffer.allocate(BatchHeader.BYTES + compressed.length)
+                        .put(plain, 0, BatchHeader.BYTES)
+                        .put(compressed)
+                        .putShort(ATTRIBUTES_AT, CompressionType.SNAPPY.id)
+                        .array());
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+        for (byte[] compressed : List.of(Snappy.compress(records), framed.toByteArray())) {
+            byte[] batch = batchWith.apply(compressed);
+            long before = threads.getCurrentThreadAllocatedBytes();
+            assertThat(errorOf(batch)).isEqualTo(Errors.NONE);
+            assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(8L << 20);
+
+            Arrays.fill(compressed, 100, 200, (byte) -1);
+            assertThat(errorOf(batchWith.apply(compressed))).isEqualTo(Errors.INVALID_RECORD);
+        }
     }
 
     @Test
