@@ -221,7 +221,8 @@ public final class SnapshotTest {
             TestClient client = new TestClient();
             Replica far = startBehind(client, cluster);
 
-            snapshotTwice(client, cluster, List.of("a", "b", "c"));
+            // Only the leader's log matters, and six snapshots can take longer than the transfer.
+            snapshotTwice(client, cluster, List.of(cluster.leaderName()));
             assertThat(far.counters().snapshotsLoaded())
                     .as("the first is still on its way")
                     .isZero();
