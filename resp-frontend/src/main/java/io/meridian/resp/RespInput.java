@@ -17,6 +17,8 @@ import java.util.function.BooleanSupplier;
  */
 public final class RespInput {
     private static final byte[] EMPTY = new byte[0];
+    private static final int SMALL_BYTES = 2 * RequestBudget.SHORT_BYTES_MAX;
+
     private final RespLoop loop;
     private final RespDecoder decoder;
     private boolean authenticated;
@@ -162,11 +164,15 @@ public final class RespInput {
         start = end;
     }
 
-    /** Frees the array if it is empty, or shrinks it if it is large and holds only a few bytes. */
+    /**
+     * Frees the array if it is empty, or shrinks it if it is large and holds only a few bytes. An array that was
+     * allocated for the current command stays; an earlier command's has no budget any more.
+     */
     public void trim() {
         if (start == end) {
             release();
-        } else if (isLarge() && neededBytes() <= RequestBudget.SHORT_BYTES_MAX) {
+        } else if (isLarge()
+                && (start > 0 ? end - start <= SMALL_BYTES : neededBytes() <= RequestBudget.SHORT_BYTES_MAX)) {
             array = Arrays.copyOfRange(array, start, end);
             end -= start;
             start = 0;
@@ -190,7 +196,7 @@ public final class RespInput {
 
     /** Whether the array holds more than the start of a large command, which arrives before its budget is granted. */
     boolean isLarge() {
-        return array.length > 2 * RequestBudget.SHORT_BYTES_MAX;
+        return array.length > SMALL_BYTES;
     }
 
     /** The size of the array that holds the unprocessed input. */

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.resp;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.engine.budget.NodeBudget;
+import io.meridian.router.common.RequestBudget;
+import io.meridian.time.NodeClock;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RespInputTest {
+    private static final int VALUE_BYTES = 1 << 20;
+
+    private final RespInput input = new RespInput(
+            2 * VALUE_BYTES,
+            new RespLoop(
+                    new InputBudget(1 << 20, 1 << 20),
+                    new RequestBudget(NodeBudget.ofHeap(NodeBudget.HEAP_BYTES_MIN)),
+                    NodeClock.ofSystem()));
+    private final List<Integer> valueLengths = new ArrayList<>();
+
+    private boolean consumeAll() {
+        try {
+            for (; input.next(); input.consume()) {
+                valueLengths.add(input.args().bytesAt(2).length());
+            }
+            return true;
+        } catch (RespProtocolException broken) {
+            throw new AssertionError(broken);
+        }
+    }
+
+    /** The next command may wait long for its budget, and no budget covers the array meanwhile. */
+    @Test
+    void aLargeArrayIsFreedEvenIfAnotherLargeCommandHasBegunInIt() {
+        String command = "*4\r\n$3\r\nSET\r\n$1\r\nk\r\n$%d\r\n%s\r\n$2\r\nXX\r\n"
+                .formatted(VALUE_BYTES, "v".repeat(VALUE_BYTES));
+        ByteBuf pipeline = Unpooled.copiedBuffer(command.repeat(2), US_ASCII);
+        input.setAuthenticated(true);
+
+        while (valueLengths.isEmpty()) {
+            input.feed(pipeline.readSlice(50_000), this::consumeAll);
+        }
+        assertThat(input.isLarge()).isFalse();
+
+        input.feed(pipeline, this::consumeAll);
+        assertThat(valueLengths).containsExactly(VALUE_BYTES, VALUE_BYTES);
+    }
+}
