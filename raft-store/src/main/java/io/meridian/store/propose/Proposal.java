@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A log entry that this leader has proposed, with the batches that wait for it. */
 public final class Proposal implements Closure {
+    private static final Reply[] NO_REPLIES = {};
+
     /** A command batch and the completion that receives its outcome. */
     public static final class PendingBatch {
         public final CommandBatch batch;
@@ -27,7 +29,7 @@ public final class Proposal implements Closure {
         final int attempt;
         private final long arrivedNanos;
         // Set by the applier before the completion is called.
-        public Reply[] replies = {};
+        public Reply[] replies = NO_REPLIES;
         public long incarnation;
         public long index;
         public boolean isRepetition;
@@ -58,7 +60,10 @@ public final class Proposal implements Closure {
 
         /** Delivers the replies that the applier has stored here. */
         public void complete(ReplicaCounters counters) {
-            counters.commands.add(replies.length);
+            Reply[] given = replies;
+            // JRaft keeps the proposal while it applies later entries.
+            replies = NO_REPLIES;
+            counters.commands.add(given.length);
             Callbacks.run(() -> {
                 if (!times.isEmpty()) {
                     completion.timed(times);
@@ -69,7 +74,7 @@ public final class Proposal implements Closure {
                 if (stages != null) {
                     completion.staged(stages);
                 }
-                completion.applied(replies, incarnation, index, isRepetition);
+                completion.applied(given, incarnation, index, isRepetition);
             });
         }
     }

@@ -148,6 +148,20 @@ public final class BatcherTest {
         assertThat(outcomes).containsExactly("b0 applied");
     }
 
+    /** JRaft keeps a proposal until it has applied the entries that were committed with it. */
+    @Test
+    void anAppliedProposalDropsItsReplies() {
+        batcher.lead(1, null);
+        submit("read", one.batch("GETDEL k"));
+        PendingBatch pending = log.proposed.getFirst().batches.getFirst();
+        pending.replies = new Reply[] {Reply.Bulk.of("large")};
+
+        log.apply(0);
+
+        assertThat(outcomes).containsExactly("read applied");
+        assertThat(pending.replies).isEmpty();
+    }
+
     @Test
     void overAWanEntriesFollowEachOtherAtIntervalsUpToALimit() {
         AtomicLong now = new AtomicLong();
