@@ -177,6 +177,7 @@ public final class RespInput {
             end -= start;
             start = 0;
             decoder.restart(0);
+            decoder.release();
         }
     }
 

@@ -47,6 +47,9 @@ class RespInputTest {
             input.feed(pipeline.readSlice(50_000), this::consumeAll);
         }
         assertThat(input.isLarge()).isFalse();
+        assertThat(input.args().count())
+                .as("arguments that keep the array alive")
+                .isZero();
 
         input.feed(pipeline, this::consumeAll);
         assertThat(valueLengths).containsExactly(VALUE_BYTES, VALUE_BYTES);
