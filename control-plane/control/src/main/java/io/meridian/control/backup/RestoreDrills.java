@@ -157,7 +157,8 @@ final class RestoreDrills implements Check {
             pause(tenure);
             report = tenure.isHeld() ? attempt.run(tenure) : report;
         }
-        if (!tenure.isHeld()) {
+        // A target that has become unusable meanwhile has its own finding, and the drill is due when it is back.
+        if (!tenure.isHeld() || (report.verdict() == Verdict.INCOMPLETE && !refresh())) {
             return;
         }
         long millis = clock.wallMillis();

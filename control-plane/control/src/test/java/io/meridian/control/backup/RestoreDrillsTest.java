@@ -84,6 +84,24 @@ final class RestoreDrillsTest {
     }
 
     @Test
+    void aDrillWhoseTargetDisappearsIsRepeatedOnceItIsBack() throws InterruptedException, IOException {
+        Path volume = Files.createDirectory(folder.resolve("volume"));
+        RestoreDrills.Attempt attempt =
+                _ -> reports.isEmpty() && volume.toFile().delete()
+                        ? new Report(Verdict.INCOMPLETE, "there is no folder")
+                        : reports.remove();
+        RestoreDrills drills = new RestoreDrills(new FolderTarget(volume), "shop", Duration.ofDays(1), attempt, clock);
+        drills.runIfDue(() -> true);
+
+        Files.createDirectory(volume);
+        reports.add(PASSED);
+        drills.runIfDue(() -> true);
+
+        assertThat(reports).isEmpty();
+        assertThat(drills.findings()).isEmpty();
+    }
+
+    @Test
     void aDamagedResultOrAClockThatWasSetBackMakesADrillDue() throws InterruptedException, IOException {
         assertThat(after(100, PASSED)).isEmpty();
         assertThat(after(-50, PASSED)).isEmpty();
