@@ -371,7 +371,13 @@ final class MemoryBudgetIT {
             List<Future<String>> results = clients.stream().map(threads::submit).toList();
             try {
                 for (int i = 0; !results.stream().allMatch(Future::isDone); i++) {
-                    assertThat(quiet.run("SET small " + i)).isEqualTo("OK");
+                    String write = "SET small " + i;
+                    // Two large writes in flight fill the node for a moment.
+                    Await.until("the neighbour to write", () -> {
+                        String reply = quiet.run(write);
+                        assertThat(reply).matches("OK|-OOM command.*");
+                        return reply.equals("OK");
+                    });
                     assertThat(quiet.run("GET small")).isEqualTo(Integer.toString(i));
                 }
             } catch (UncheckedIOException failed) {

@@ -30,7 +30,7 @@ public final class EntryBuilder {
      *
      * <p>The rest is for an idle node, for requests, and for what the engine's accounting cannot see.
      */
-    private static final long SPARED_HEAP_BYTES = 256L << 20;
+    private static final long SPARED_HEAP_BYTES = 320L << 20;
 
     /** Room for a script's whole Lua memory and its overdraft. */
     private static final long HEAP_BYTES_MIN = 96L << 20;

@@ -183,6 +183,7 @@ final class HeapLedger {
                 case "*" -> result * operand;
                 case "/" -> result / operand;
                 case "min" -> Math.min(result, operand);
+                case "max" -> Math.max(result, operand);
                 default -> throw new AssertionError("unknown operator in: " + expression);
             };
         }
