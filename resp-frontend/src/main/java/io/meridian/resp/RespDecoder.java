@@ -63,9 +63,10 @@ final class RespDecoder {
         scanned = from;
     }
 
-    /** Drops the reference to the last command's bytes, and frees an unusually large argument list. */
-    void release() {
-        if (args.count() > RETAINED_ARGS_MAX) {
+    /** Restarts at index 0 of another array. Drops the old array, and frees an unusually large argument list. */
+    void reset() {
+        restart(0);
+        if (args.capacity() > RETAINED_ARGS_MAX) {
             args = new Args();
         } else {
             args.begin(EMPTY);

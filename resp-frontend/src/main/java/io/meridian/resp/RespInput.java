@@ -87,7 +87,7 @@ public final class RespInput {
         array = rest == 0 ? EMPTY : new byte[needed > RequestBudget.SHORT_BYTES_MAX ? rest : Math.max(rest, needed)];
         System.arraycopy(scratch, start, array, 0, rest);
         // The decoder's indexes refer to the scratch array, so it has to decode the partial command once more.
-        decoder.restart(0);
+        decoder.reset();
         start = 0;
         end = rest;
         return wantsMore;
@@ -101,7 +101,7 @@ public final class RespInput {
             array = larger;
             if (start != 0) {
                 start = 0;
-                decoder.restart(0);
+                decoder.reset();
             }
             end = rest;
         }
@@ -176,8 +176,7 @@ public final class RespInput {
             array = Arrays.copyOfRange(array, start, end);
             end -= start;
             start = 0;
-            decoder.restart(0);
-            decoder.release();
+            decoder.reset();
         }
     }
 
@@ -186,8 +185,7 @@ public final class RespInput {
         array = EMPTY;
         start = 0;
         end = 0;
-        decoder.restart(0);
-        decoder.release();
+        decoder.reset();
     }
 
     /** The number of unprocessed bytes. May be called from any thread, so it is approximate. */

@@ -4,6 +4,7 @@ package io.meridian.resp;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.engine.Args;
 import io.meridian.engine.budget.NodeBudget;
 import io.meridian.router.common.RequestBudget;
 import io.meridian.time.NodeClock;
@@ -53,5 +54,34 @@ class RespInputTest {
 
         input.feed(pipeline, this::consumeAll);
         assertThat(valueLengths).containsExactly(VALUE_BYTES, VALUE_BYTES);
+    }
+
+    @Test
+    void aLargeArrayIsFreedIfTheNextCommandEndsWithinItsFirstLine() {
+        String command = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$%d\r\n%s\r\n".formatted(VALUE_BYTES, "v".repeat(VALUE_BYTES));
+
+        feedInReads(command + "*3");
+
+        assertThat(valueLengths).containsExactly(VALUE_BYTES);
+        assertThat(input.args().array().length).isLessThan(VALUE_BYTES);
+    }
+
+    @Test
+    void aLongArgumentListIsFreedEvenIfAShortCommandFollowsInTheSameRead() {
+        int count = 100_000;
+        Args first = input.args();
+
+        feedInReads("*" + count + "\r\n" + "$1\r\nv\r\n".repeat(count) + "SET k v\r\n");
+
+        assertThat(valueLengths).containsExactly(1, 1);
+        assertThat(input.args()).isNotSameAs(first);
+    }
+
+    private void feedInReads(String text) {
+        input.setAuthenticated(true);
+        ByteBuf bytes = Unpooled.copiedBuffer(text, US_ASCII);
+        while (bytes.isReadable()) {
+            input.feed(bytes.readSlice(Math.min(50_000, bytes.readableBytes())), this::consumeAll);
+        }
     }
 }

@@ -131,6 +131,11 @@ public final class Args {
         return count;
     }
 
+    /** How many arguments fit without an allocation. Reuse does not lower it. */
+    public int capacity() {
+        return bounds.length / 2;
+    }
+
     /** The total length of all arguments. */
     public int byteCount() {
         int total = 0;
