@@ -108,7 +108,7 @@ public interface KeyspaceView {
     /**
      * Counts heap that a read is about to use for its reply or its working data. Beyond a small amount, a short query
      * becomes a long one, and a long one draws from the node's budget. A log entry may wait for its turn. The bytes
-     * must be the same on all replicas, because a script or transaction fails beyond its entry's heap limit.
+     * must be the same on all replicas, because a read in a script or transaction fails beyond the entry's heap limit.
      *
      * @throws CommandException if there is no room
      */

@@ -411,7 +411,9 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
             return;
         }
         if (isReplicated()) {
-            if (keys.isAtomic() && keys.budget().exceedsHeap(counter.expectedBytes)) {
+            // A write may be in the middle of a change. Its reply counts once it has ended.
+            boolean mayRefuse = keys.savepoint() != null && !(root instanceof Keyspace);
+            if (mayRefuse && keys.budget().exceedsHeap(counter.expectedBytes)) {
                 throw new CommandException(scriptWork().reachLimit(EntryBudget.NO_HEAP));
             }
             keys.readers().expectMemory(bytes);

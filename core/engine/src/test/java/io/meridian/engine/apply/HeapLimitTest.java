@@ -19,8 +19,11 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an entry holds in different ways counts against one limit, alike on each replica. */
 class HeapLimitTest {
@@ -99,6 +102,28 @@ class HeapLimitTest {
         };
 
         assertThat(allocatedBy.applyAsLong(3)).isLessThan(allocatedBy.applyAsLong(2) + 4_000_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"XREADGROUP GROUP unread taker STREAMS s >", "XAUTOCLAIM s read taker 0 0 COUNT 1000"})
+    void aWriteWhoseReplyHasNoRoomIsRolledBack(String write) {
+        for (int i = 0; i < 400; i++) {
+            var _ = group.run("XADD s *" + " f v".repeat(500));
+        }
+        Stream.of("XGROUP CREATE s unread 0", "XGROUP CREATE s read 0", "XREADGROUP GROUP read first STREAMS s >")
+                .forEach(group::run);
+        Supplier<List<Reply>> state = () -> Stream.of("XINFO GROUPS s", "XPENDING s read", "MEMORY USAGE s")
+                .map(read -> group.run(read).reply())
+                .toList();
+        List<Reply> before = state.get();
+
+        Transaction alone = new Transaction(List.of(), List.of(new Transaction.Queued(0, group.line(write))));
+        assertThat(apply(batch -> batch.transaction(0, alone, false)).getLast())
+                .isEqualTo(new Reply.Array(List.of(EntryBudget.NO_HEAP)));
+        assertThat(state.get()).isEqualTo(before);
+
+        assertThat(eval("redis.pcall('" + write.replace(" ", "', '") + "') ")).isEqualTo(EntryBudget.NO_HEAP);
+        assertThat(state.get()).isEqualTo(before);
     }
 
     @Test
