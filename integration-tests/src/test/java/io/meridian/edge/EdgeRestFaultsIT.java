@@ -154,7 +154,14 @@ class EdgeRestFaultsIT {
                 CLUSTER.get().endCuts();
             }
 
-            assertThat(client.response().body()).isEqualTo("{\"result\":\"1\"}");
+            // A connection that was used during the cut stays stuck until its keepalive fails, which outlasts a
+            // request.
+            String body = client.response().body();
+            for (int retries = 0; retries < 3 && body.startsWith("{\"error\":\"CLUSTERDOWN "); retries++) {
+                client.send(RawTunnel.request("/get/mine", TOKEN, "Meridian-Consistency: session"));
+                body = client.response().body();
+            }
+            assertThat(body).isEqualTo("{\"result\":\"1\"}");
         }
     }
 
