@@ -8,6 +8,7 @@ import io.meridian.engine.command.Blocking;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
+import io.meridian.metadata.Consistency;
 import io.meridian.router.blocking.BlockingCommands;
 import io.meridian.router.common.Backpressure;
 import io.meridian.router.common.ClientState;
@@ -15,6 +16,7 @@ import io.meridian.router.common.Loop;
 import io.meridian.router.common.NodeContext;
 import io.meridian.router.common.ReplySink;
 import io.meridian.router.common.RouterErrors;
+import io.meridian.router.consistency.ReadIndexGate;
 import io.meridian.router.pubsub.Subscriptions;
 import io.meridian.router.quota.ClientQuota;
 import io.meridian.router.route.Routing;
@@ -67,6 +69,8 @@ final class Dispatcher {
         SIGNATURE(false, 0),
         /** The database is asleep. */
         WAKE(true, 0),
+        /** The read needs a read index. */
+        READ_INDEX(false, 0),
         /** This node is still looking up the database of a login. */
         LOOKUP(false, 10);
 
@@ -217,6 +221,9 @@ final class Dispatcher {
             if (wake.mustWait(command)) {
                 return waitAt(Gate.WAKE);
             }
+            if (mustWaitForReadIndex(command, decision)) {
+                return waitAt(Gate.READ_INDEX);
+            }
             return start(command, args, decision, sink);
         } catch (CommandException refused) {
             if (mustWaitForLookup(line, refused.reply())) {
@@ -246,6 +253,29 @@ final class Dispatcher {
             loop.schedule(backpressure::releaseIfAllAnswered, gate.retryMillis);
         }
         return backpressure.apply();
+    }
+
+    /** A read behind a write needs no index: it joins that write's entry, or is offered again after the reply. */
+    private boolean mustWaitForReadIndex(Command command, Decision decision) {
+        Consistency level = parts.consistency().level();
+        if (!level.needsReadIndex() || order.isWriting() || !readsState(command)) {
+            return false;
+        }
+        ReadIndexGate gate = parts.consistency().gate();
+        return decision == Decision.SEVERAL
+                ? routing.layout().routes().stream().anyMatch(route -> gate.mustWait(route, level))
+                : gate.mustWait(routing.current(), level);
+    }
+
+    private boolean readsState(Command command) {
+        return switch (command) {
+            case Command.Read _ -> true;
+            case Command.Write _ -> false;
+            case Command.Local local ->
+                Transactions.isExec(local)
+                        ? transactions.needsReadIndex()
+                        : local.spec().has(Flag.WATCHES);
+        };
     }
 
     private boolean mustWaitForLookup(Args line, Reply.Failure refusal) {

@@ -7,11 +7,13 @@ import io.meridian.router.budget.UnreadReplies;
 import io.meridian.router.common.Connection;
 import io.meridian.router.common.Frontend;
 import io.meridian.router.common.Loop;
+import io.meridian.router.consistency.ReadRounds;
 import io.meridian.router.propose.ProposalBuffers;
 import io.meridian.router.pubsub.Subscribers;
 import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.InternalReader;
 import io.meridian.router.route.LeaderCalls;
+import io.meridian.router.route.RegionWait;
 import io.meridian.router.session.GroupAccess;
 import io.meridian.router.stats.LoopCommandStats;
 import io.meridian.router.stats.LoopTraffic;
@@ -43,10 +45,12 @@ public final class LoopContext {
                         node.context(),
                         loop,
                         node.peers(),
+                        new RegionWait(node.context(), loop, node.peers(), node.routeTable()),
                         node.blockedClients(),
                         node.counters(),
                         node.longReads().budgets()),
                 new LeaderCalls(loop),
+                new ReadRounds(node.context(), loop, node.peers()),
                 node.peers(),
                 new InternalReader(node.context(), node.routeTable(), node.peers()),
                 node.longReads(),

@@ -243,6 +243,16 @@ public final class Router {
                 .findFirst();
     }
 
+    /** Why this node cannot acknowledge writes that the leader has applied; see {@link GroupRoute#lacksQuorum()}. */
+    public Optional<String> missingQuorum() {
+        return routeTable.all().stream()
+                .filter(GroupRoute::lacksQuorum)
+                .findFirst()
+                .map(route -> "cannot acknowledge writes: it reaches too few replicas of group " + route.name()
+                        + " in region " + context.region()
+                        + " that apply them. Start the region's other nodes, or remove those that are lost");
+    }
+
     /** What this node knows of each group, from its own {@link Replica} or from an upstream. */
     public List<GroupView> views() {
         return routeTable.views();

@@ -109,7 +109,14 @@ public final class RouterSession implements Session {
                 new ClientContext(context, loopContext.loop(), connection, clientState, backpressure, this::unanswered);
         this.routing = new Routing(client, node.layouts(), node.routeTable(), new RoutingListener());
         this.consistency = new ReadConsistency(
-                client, waits, routing, node.routeTable(), node.peers(), node.tokens(), this::isInExec);
+                client,
+                waits,
+                routing,
+                node.routeTable(),
+                node.peers(),
+                loopContext.groups().readRounds(),
+                node.tokens(),
+                this::isInExec);
         this.tracking = new TrackedKeys(client, routing, node.tracking(), loopContext.trackingTable());
         this.subscriptions = new Subscriptions(client, routing, node.pubSub(), loopContext.listeners());
         this.quota = new ClientQuota(client, node.quotas(), loopContext.traffic());
@@ -194,6 +201,19 @@ public final class RouterSession implements Session {
             dropInputIfWaiting();
         }
         return isAccepted;
+    }
+
+    /**
+     * Marks the arrival of more commands. A frontend must call it before it first offers a command that its client may
+     * have sent after the previous call; otherwise that command would read at an outdated read index.
+     */
+    public void inputArrived() {
+        consistency.gate().reset();
+    }
+
+    /** Whether the last offered command waits for a read index, which usually takes one local round trip. */
+    public boolean awaitsReadIndex() {
+        return consistency.gate().isWaiting();
     }
 
     /** Selects a numbered database for a frontend without SELECT. Throws if the user may not run that command. */

@@ -99,20 +99,29 @@ final class ConsistencyIT {
     }
 
     @Test
-    void linearizableReadsAreServedAtHome() {
+    void linearizableReadsAreServedLocally() {
         try (Client remote = cluster.client("ap-1")) {
             remote.run("MERIDIAN CONSISTENCY linearizable");
             remote.run("SET lin 1");
 
             assertThat(remote.run("GET lin")).isEqualTo("1");
-            assertThat(remote.field("MERIDIAN LAST", "region")).isEqualTo("us");
-            assertThat(remote.field("MERIDIAN LAST", "node")).isEqualTo("us-1");
+            awaitLocalRead(remote, "GET lin");
+            assertThat(remote.field("MERIDIAN LAST", "region")).isEqualTo("ap");
             assertThat(remote.field("MERIDIAN LAST", "level")).isEqualTo("linearizable");
+            assertThat(remote.field("MERIDIAN LAST", "staleness-ms")).isEqualTo("0");
         }
     }
 
+    /** A read goes to the leader if the local replica is slow to apply its index. */
+    private static void awaitLocalRead(Client remote, String... lines) {
+        Await.until("ap-1 serves the read", () -> {
+            remote.pipeline(List.of(lines));
+            return remote.field("MERIDIAN LAST", "node").equals("ap-1");
+        });
+    }
+
     @Test
-    void readOnlyTransactionsAreAlsoServedAtHome() {
+    void readOnlyTransactionsAreAlsoServedLocally() {
         try (Client home = cluster.client("us-1");
                 Client remote = cluster.client("ap-1")) {
             home.run("SET account 1");
@@ -121,7 +130,7 @@ final class ConsistencyIT {
             assertThat(remote.pipeline(List.of("MULTI", "GET account", "STRLEN account", "EXEC")))
                     .last()
                     .isEqualTo("[1, 1]");
-            assertThat(remote.field("MERIDIAN LAST", "node")).isEqualTo("us-1");
+            awaitLocalRead(remote, "MULTI", "GET account", "EXEC");
 
             remote.run("MERIDIAN CONSISTENCY session");
             remote.run("WATCH account");
@@ -184,7 +193,7 @@ final class ConsistencyIT {
             assertThat(Long.parseLong(near.headers().get("meridian-staleness-ms")))
                     .isNotNegative();
             assertThat(home.headers())
-                    .containsEntry("meridian-served-by", "us/us-1")
+                    .containsEntry("meridian-consistency", "linearizable")
                     .containsEntry("meridian-staleness-ms", "0");
         }
     }
@@ -269,7 +278,7 @@ final class ConsistencyIT {
                     assertThat(client.run("GET whose")).isEqualTo(home + "-by-" + node);
                     client.run("MERIDIAN CONSISTENCY linearizable");
                     assertThat(client.run("GET whose")).isEqualTo(home + "-by-" + node);
-                    assertThat(client.field("MERIDIAN LAST", "region")).isEqualTo(home);
+                    assertThat(client.field("MERIDIAN LAST", "group")).isEqualTo(home + "/0");
                 }
             }
         }

@@ -40,6 +40,7 @@ enum SpecificPlace {
                     entry("subscriber counts", Reasons.BOOKKEEPING),
                     entry("restore lock", Reasons.BOOKKEEPING),
                     entry("dropped ids", Reasons.BOOKKEEPING),
+                    entry("regional quorums", Reasons.BOOKKEEPING),
                     entry("leader epochs", Reasons.BOOKKEEPING))),
     LOST_OPERATIONS(
             "the replay of lost writes, which drops internal commands that have no substitute (LostWrite)",

@@ -88,15 +88,26 @@ final class StateTable {
      * their bytes instead.
      */
     private static final Map<String, String> BOOKKEEPING = new TreeMap<>(Map.of(
-            "storage history", "It grows with time, and moves with a group's last keys of the database.",
-            "cluster metadata", "It belongs to the cluster.",
-            "import progress", "It only lets an interrupted import resume, and moves with the database.",
-            "key ownership", "It says what one group serves, so each move changes it.",
-            "subscriber counts", "The nodes report them again.",
-            "cluster records", "They belong to the cluster.",
-            "restore lock", "It is held only during a restore.",
-            "dropped ids", "They belong to the group.",
-            "leader epochs", "They belong to the group, and rise with each failover and restore."));
+            "storage history",
+            "It grows with time, and moves with a group's last keys of the database.",
+            "cluster metadata",
+            "It belongs to the cluster.",
+            "import progress",
+            "It only lets an interrupted import resume, and moves with the database.",
+            "key ownership",
+            "It says what one group serves, so each move changes it.",
+            "subscriber counts",
+            "The nodes report them again.",
+            "cluster records",
+            "They belong to the cluster.",
+            "restore lock",
+            "It is held only during a restore.",
+            "dropped ids",
+            "They belong to the group.",
+            "regional quorums",
+            "They belong to the group. A restored group starts without any.",
+            "leader epochs",
+            "They belong to the group, and rise with each failover and restore."));
 
     private StateTable() {}
 

@@ -10,6 +10,7 @@ import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.database.MetadataDocument;
 import io.meridian.engine.entry.AppliedWaiters;
 import io.meridian.engine.entry.CommandBatch;
+import io.meridian.engine.entry.Replica.ReadCompletion;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.entry.Sleepers;
 import io.meridian.engine.notify.Effects;
@@ -58,7 +59,8 @@ import io.meridian.store.raft.ValueRepair;
 import io.meridian.store.read.FreshnessAnswers;
 import io.meridian.store.read.NewestState;
 import io.meridian.store.read.ReadIndexes;
-import io.meridian.store.read.ReadQuorum;
+import io.meridian.store.read.ReadParts;
+import io.meridian.store.read.ReplicaVisibility;
 import io.meridian.store.sleep.ExpiryWaits;
 import io.meridian.store.sleep.ReplicaSleep;
 import io.meridian.store.sleep.SleepFileClient;
@@ -135,6 +137,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
     private final FreshnessAnswers freshnessAnswers;
     private final OfflineReads offline;
     private final ReplicaReads reads;
+    private final ReplicaVisibility visibility;
 
     // Periodic work.
     private final ReplicaTicker ticker;
@@ -189,9 +192,9 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
                 context.random());
         this.keyUsage = new KeyUsageTicker(context.memory(), state, context.random());
         this.batcher = newBatcher();
-        ReadQuorum quorum = new ReadQuorum(
-                progress, counters, raft, context.transport(), batcher, freshness, tuning.readDeadlineMillis());
-        ReadIndexes readIndexes = new ReadIndexes(quorum, counters, tuning.readDeadlineMillis(), nodeClock);
+        var readParts = new ReadParts(context, folder, state, raft, batcher, progress, freshness, counters);
+        this.visibility = new ReplicaVisibility(readParts, this::leader, this::isServing);
+        ReadIndexes readIndexes = visibility.leaderIndexes();
         this.leadership =
                 new Leadership(context, clock, state, raft, batcher, readIndexes, freshness, progress, folder::epoch);
         applier.listen(leadership);
@@ -277,22 +280,11 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
     }
 
     private Batcher newBatcher() {
-        LeaderLog log = new LeaderLog(
-                raft,
-                state,
-                new EntryBuilder(
-                        context.memory(),
-                        evictions,
-                        clock,
-                        state,
-                        context.commands(),
-                        tuning.entriesInFlightMax(),
-                        context.random()),
-                evictions,
-                freshness,
-                counters,
-                new CommitPush(context.alarms(), counters, this::pushCommit),
-                context.alarms());
+        int inFlightMax = tuning.entriesInFlightMax();
+        var entries = new EntryBuilder(
+                context.memory(), evictions, clock, state, context.commands(), inFlightMax, context.random());
+        var commitPush = new CommitPush(context.alarms(), counters, this::pushCommit);
+        var log = new LeaderLog(raft, state, entries, evictions, freshness, counters, commitPush, context.alarms());
         return new Batcher(
                 tuning,
                 counters,
@@ -332,6 +324,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
     void start() throws StoreException {
         segments.open();
         sleep.open();
+        visibility.open();
         try {
             members.groupJoin().tick();
             members.participate();
@@ -620,6 +613,11 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
     }
 
     @Override
+    public ReplicaVisibility visibility() {
+        return visibility;
+    }
+
+    @Override
     public void submit(CommandBatch batch, CommandBatch.Completion completion) {
         gate.submit(batch, completion);
     }
@@ -796,6 +794,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
 
     /** Call it after Raft has stopped. */
     private void closeFiles() {
+        visibility.close();
         raft.guard().close();
         // The node no longer needs space to replay this log.
         var _ = applier.sinceSnapshot().reset(0);
@@ -821,6 +820,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
         evictions.shrink(batcher);
         transfer.tick();
         level.tick();
+        visibility.tick();
         sleep.tick();
         sleeperExpiry.tick();
         segments.repair().tick();
@@ -869,6 +869,7 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
 
     /** Records that a node applies entries promptly. A cold one may take over only from a leader that is cold too. */
     void onFollowerReady(String node, boolean isCold) {
+        visibility.onHealthy(node);
         if (!isCold || !context.isWarm().getAsBoolean()) {
             followers.onReady(node, context.clock().nanos());
         }

@@ -36,7 +36,6 @@ final class ReplicaReads {
     private final OfflineReads offline;
     private final ReadIndexes readIndexes;
     private final NewestState newest;
-    private final ReplicaCounters counters;
     private final Consumer<NumberedView> countLookups;
     private volatile boolean isClosed;
 
@@ -60,7 +59,6 @@ final class ReplicaReads {
         this.offline = offline;
         this.readIndexes = readIndexes;
         this.newest = newest;
-        this.counters = counters;
         this.countLookups = counters::countLookups;
     }
 
@@ -97,7 +95,6 @@ final class ReplicaReads {
     }
 
     void readLinearizable(int database, int number, Query query, Executor reader, ReadCompletion completion) {
-        counters.linearizableReads.increment();
         long deadline = context.clock().nanos() + context.tuning().readDeadlineMillis() * 1_000_000;
         var read = new LinearizableRead(newest, database, number, query, reader, completion, deadline, context.clock());
         readIndexes.add(read, query.isShort() ? reader : Runnable::run); // the threads for long reads may be busy

@@ -112,7 +112,7 @@ final class StalenessProbe implements AutoCloseable {
                         replica.group(),
                         ExpiredDatabases.newBuilder().addAllIds(overdue).build());
             }
-            if (replica.freshnessAnswers().isLagging()) {
+            if (replica.freshnessAnswers().isLagging() || !replica.isServing()) {
                 question.addUnready(replica.group());
             }
             if (replica.freshnessAnswers().isStalled() || replica.snapshots().needsEntry()) {

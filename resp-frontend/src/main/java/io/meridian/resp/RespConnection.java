@@ -128,8 +128,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
             activity += authenticated ? bytes.readableBytes() : 0;
             switch (state) {
                 case OPEN -> {
-                    input.feed(bytes, commandReader);
-                    bufferRemainder(bytes);
+                    process(bytes);
                 }
                 case PAUSED, YIELDING, AWAITING_BUDGET -> {
                     pendingInput.add(bytes);
@@ -144,8 +143,10 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
         }
     }
 
-    /** Buffers the input that {@link #processCommands} did not want. */
-    private void bufferRemainder(ByteBuf bytes) {
+    /** Processes new input, and buffers what {@link #processCommands} did not want. */
+    private void process(ByteBuf bytes) {
+        Objects.requireNonNull(session).inputArrived();
+        input.feed(bytes, commandReader);
         if (!state.isClosing() && bytes.isReadable()) {
             pendingInput.addFirst(bytes);
         }
@@ -286,9 +287,12 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
         open.channel().config().setAutoRead(shouldRead && !isStopped(open));
     }
 
-    /** Reading a blocked client reveals its disconnect, so that nothing is popped for a dead client. */
+    /**
+     * Reading a blocked client reveals its disconnect, so that nothing is popped for a dead client. The wait for a read
+     * index is too short to pay for the two system calls that stop and resume reading.
+     */
     private boolean isWaiting() {
-        return session != null && session.isWaiting();
+        return session != null && (session.isWaiting() || session.awaitsReadIndex());
     }
 
     private static boolean isStopped(ChannelHandlerContext open) {
@@ -377,8 +381,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
             return;
         }
         try {
-            input.feed(next, commandReader);
-            bufferRemainder(next);
+            process(next);
         } finally {
             next.release();
         }

@@ -168,6 +168,9 @@ final class CommandExchange implements Exchange {
             connection.admit(request, opened);
             if (isFirst) {
                 session.beginRequest();
+            } else {
+                // A later step may depend on what was written meanwhile.
+                session.inputArrived();
             }
             boolean impliesToken = dialect != null && dialect.isSeparateApi();
             RequestSettings.applyConsistency(request, impliesToken, opened, connection, session);

@@ -136,7 +136,9 @@ final class RequestSettings {
         String wanted = request.headers().get(CONSISTENCY);
         if (wanted != null) {
             try {
-                session.consistencyControl().level(Consistency.parse(wanted.trim()));
+                session.consistencyControl().choose(Consistency.parse(wanted.trim()));
+            } catch (CommandException unsupported) {
+                throw RestException.of(unsupported.reply());
             } catch (IllegalArgumentException unknown) {
                 throw RestException.badRequest("ERR invalid Meridian-Consistency: " + unknown.getMessage());
             }

@@ -162,6 +162,7 @@ final class ServiceExchange implements Exchange {
             sink.reply(Errors.requestTooLarge(bytesMax, line.byteCount()));
         } else {
             session.consistencyControl().level(level);
+            session.inputArrived();
             deferred = line;
             waiting = sink;
             connection.orFail(this::resume);

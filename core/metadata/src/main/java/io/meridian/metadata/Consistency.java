@@ -7,27 +7,30 @@ import java.util.regex.Pattern;
 /**
  * A read's consistency: a level, and for {@link Level#BOUNDED} the maximum staleness.
  *
- * <p>Written as {@code eventual}, {@code session}, {@code bounded=<ms>} or {@code linearizable}. {@link #parse} reads
- * what {@link #text} writes.
+ * <p>Written as {@code eventual}, {@code session}, {@code region}, {@code bounded=<ms>} or {@code linearizable}.
+ * {@link #parse} reads what {@link #text} writes.
  *
  * @param stalenessMillis the bound, at least 1; 0 for all other levels
  */
 public record Consistency(Level level, long stalenessMillis) {
     /** The valid levels, for error messages. */
-    public static final String EXPECTED = "one of eventual, session, bounded=<ms>, linearizable";
+    public static final String EXPECTED = "one of eventual, session, region, bounded=<ms>, linearizable";
 
     public static final Consistency EVENTUAL = new Consistency(Level.EVENTUAL, 0);
     public static final Consistency SESSION = new Consistency(Level.SESSION, 0);
+    public static final Consistency REGION = new Consistency(Level.REGION, 0);
     public static final Consistency LINEARIZABLE = new Consistency(Level.LINEARIZABLE, 0);
 
     private static final Pattern BOUND = Pattern.compile("bounded=[1-9][0-9]{0,14}");
 
-    /** The four levels. Each includes the guarantees of the previous one. */
+    /** The levels. All but the first include {@link #SESSION}, and the last includes all others. */
     public enum Level {
         /** Any past state, without waiting. */
         EVENTUAL,
         /** Read-your-writes and monotonic reads. */
         SESSION,
+        /** Every write that a node of the reader's region has acknowledged. */
+        REGION,
         /** A state no older than the bound. */
         BOUNDED,
         /** The newest state. */
@@ -51,6 +54,7 @@ public record Consistency(Level level, long stalenessMillis) {
         return switch (lower) {
             case "eventual" -> EVENTUAL;
             case "session" -> SESSION;
+            case "region" -> REGION;
             case "linearizable" -> LINEARIZABLE;
             default -> {
                 if (!BOUND.matcher(lower).matches()) {
@@ -73,6 +77,15 @@ public record Consistency(Level level, long stalenessMillis) {
         return level == Level.LINEARIZABLE;
     }
 
+    public boolean isRegion() {
+        return level == Level.REGION;
+    }
+
+    /** Whether a replica may answer only after it has fetched a read index, and has applied that. */
+    public boolean needsReadIndex() {
+        return isRegion() || isLinearizable();
+    }
+
     /** Whether the level limits staleness, in addition to the session guarantees. */
     public boolean limitsStaleness() {
         return isBounded() || isLinearizable();
@@ -91,6 +104,7 @@ public record Consistency(Level level, long stalenessMillis) {
         return switch (level) {
             case EVENTUAL -> "eventual";
             case SESSION -> "session";
+            case REGION -> "region";
             case BOUNDED -> "bounded=" + stalenessMillis;
             case LINEARIZABLE -> "linearizable";
         };

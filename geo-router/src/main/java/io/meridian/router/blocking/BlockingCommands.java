@@ -160,7 +160,11 @@ public final class BlockingCommands {
         GroupRoute route = routing.current();
         // A replica that has stopped applying entries stays stale forever, so only the leader can have the awaited
         // data.
-        Consistency level = route.view().isLive() ? consistency.level() : Consistency.LINEARIZABLE;
+        Consistency level = consistency.level();
+        if (!route.view().isLive()) {
+            level = Consistency.LINEARIZABLE;
+            consistency.gate().reset();
+        }
         return PartitionReads.mayNamePartition(command, line)
                 ? partitions.accept(command, line, route, level, sink)
                 : reads.accept(command, line, route, level, sink);

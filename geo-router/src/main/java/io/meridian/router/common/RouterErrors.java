@@ -144,6 +144,16 @@ public final class RouterErrors {
                 "no answer from the leader of group " + group + " in time, the write may have been applied");
     }
 
+    /**
+     * The error for a write that the leader has applied, and that a read in the client's region might still miss.
+     *
+     * @apiNote Most of the region's replicas are down or cut off from this node, or the group has just failed over.
+     */
+    public static Reply.Failure notVisible(String group, String region) {
+        return FailureKind.UNKNOWN.failure("the leader of group " + group
+                + " has applied the write, but too few replicas in region " + region + " confirmed it in time");
+    }
+
     /** Whether an error is one from {@link #dailyLimitExceeded}. */
     public static boolean isDailyLimit(Reply.Failure failure) {
         return failure.line().startsWith(DAILY_LIMIT);

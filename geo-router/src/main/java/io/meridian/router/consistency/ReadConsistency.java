@@ -3,6 +3,7 @@ package io.meridian.router.consistency;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.Response;
 import io.meridian.engine.command.Command;
@@ -42,6 +43,7 @@ public final class ReadConsistency implements Session.ConsistencyControl {
     private final ClientState clientState;
     private final SessionWaits waits;
     private final MinIndexes minIndexes;
+    private final ReadIndexGate gate;
     private final LastRead last = new LastRead();
     // The group and the leader of the last write; the group is null if there was none.
     private @Nullable GroupRoute writtenRoute;
@@ -56,6 +58,7 @@ public final class ReadConsistency implements Session.ConsistencyControl {
             Routing routing,
             RouteTable routeTable,
             Peers peers,
+            ReadRounds rounds,
             SessionTokens tokens,
             BooleanSupplier isInExec) {
         this.context = client.node();
@@ -68,6 +71,7 @@ public final class ReadConsistency implements Session.ConsistencyControl {
         this.tokens = tokens;
         this.isInExec = isInExec;
         this.minIndexes = new MinIndexes(routeTable::all, context::topology, routing::withRemovedFailover, tokens);
+        this.gate = new ReadIndexGate(rounds, minIndexes, client.backpressure());
     }
 
     public Consistency level() {
@@ -79,6 +83,14 @@ public final class ReadConsistency implements Session.ConsistencyControl {
         level = newLevel;
         isDefault = false;
         clientState.level(newLevel.text());
+    }
+
+    /** Sets a level that the client has asked for; throws if the cluster does not support it yet. */
+    public void choose(Consistency wanted) {
+        if (wanted.isRegion()) {
+            routing.newest().routes().forEach(route -> route.requireLevel(FeatureLevels.LEVEL_5));
+        }
+        level(wanted);
     }
 
     /** Sets the level that applies until the client chooses another. */
@@ -161,6 +173,11 @@ public final class ReadConsistency implements Session.ConsistencyControl {
         writtenRoute = null;
         last.reset();
         minIndexes.forgetClaims();
+        gate.reset();
+    }
+
+    public ReadIndexGate gate() {
+        return gate;
     }
 
     public MinIndexes minIndexes() {
@@ -170,6 +187,7 @@ public final class ReadConsistency implements Session.ConsistencyControl {
     /** Resets the minimum indexes when the session changes its database. */
     public void reset() {
         minIndexes.clear();
+        gate.reset();
     }
 
     @Override
@@ -179,7 +197,7 @@ public final class ReadConsistency implements Session.ConsistencyControl {
         }
         String text = args.stream().map(Bytes::toString).collect(Collectors.joining("="));
         try {
-            level(Consistency.parse(text));
+            choose(Consistency.parse(text));
         } catch (IllegalArgumentException unknown) {
             return new Reply.Failure("ERR " + unknown.getMessage());
         }

@@ -6,12 +6,14 @@ import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.Replica;
+import io.meridian.engine.entry.Visibility;
 import io.meridian.proto.AppliedRequest;
 import io.meridian.proto.FeedRequest;
 import io.meridian.proto.FeedUpdate;
 import io.meridian.proto.ForwardRequest;
 import io.meridian.proto.NodeRequest;
 import io.meridian.proto.ReadRequest;
+import io.meridian.proto.RegionIndexRequest;
 import io.meridian.router.common.Environment;
 import io.meridian.router.local.BlockedClients;
 import io.meridian.router.route.FeedStream;
@@ -23,7 +25,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The sending side of forwarding: sends requests to other nodes and delivers their answers. Safe for any thread. */
 public final class ForwardClient implements Peers, AutoCloseable {
@@ -56,7 +60,8 @@ public final class ForwardClient implements Peers, AutoCloseable {
 
     @Override
     public void submit(String node, String group, CommandBatch batch, List<Args> reads, ForwardCompletion completion) {
-        ForwardRequest.Builder request = ForwardRequest.newBuilder().setBatch(Wire.batch(group, batch, reads));
+        ForwardRequest.Builder request =
+                ForwardRequest.newBuilder().setBatch(Wire.batch(group, completion.region(), batch, reads));
         var _ = link(node).send(request, new ForwardLink.BatchCall(group, batch, completion));
     }
 
@@ -92,10 +97,19 @@ public final class ForwardClient implements Peers, AutoCloseable {
                 .setIndex(entry.position().index())
                 .setIncarnation(entry.position().incarnation())
                 .setEpoch(entry.position().epoch())
-                .setOnDisk(entry.isOnDisk());
+                .setOnDisk(entry.isOnDisk())
+                .setVisibleIn(entry.visibleIn());
         entry.recordsOf().ifPresent(applied::setRecordsOf);
         ForwardRequest.Builder request = ForwardRequest.newBuilder().setApplied(applied);
         var _ = link(node).send(request, new ForwardLink.AppliedCall(arrived, unknown));
+    }
+
+    @Override
+    public void regionIndex(
+            String node, String group, long epoch, Consumer<Visibility.@Nullable ReadIndex> completion) {
+        ForwardRequest.Builder request = ForwardRequest.newBuilder()
+                .setRegionIndex(RegionIndexRequest.newBuilder().setGroup(group).setEpoch(epoch));
+        var _ = link(node).send(request, new ForwardLink.IndexCall(completion));
     }
 
     @Override

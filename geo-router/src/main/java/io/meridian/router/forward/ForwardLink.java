@@ -12,6 +12,7 @@ import io.meridian.engine.entry.Attempts;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CommandBatch.Outcome;
 import io.meridian.engine.entry.Replica;
+import io.meridian.engine.entry.Visibility;
 import io.meridian.proto.Answer;
 import io.meridian.proto.Failure;
 import io.meridian.proto.ForwardReply;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -139,6 +141,9 @@ final class ForwardLink {
             if (answer.hasStages()) {
                 completion.staged(Wire.stages(answer.getStages()));
             }
+            if (answer.getNeedsQuorum()) {
+                completion.needsQuorum();
+            }
             completion.applied(all, answer.getIncarnation(), answer.getIndex(), answer.getAppliedBefore());
         }
 
@@ -192,6 +197,24 @@ final class ForwardLink {
         @Override
         void failed(Outcome outcome, String reason, String leader) {
             unknown.run();
+        }
+    }
+
+    static final class IndexCall extends Call {
+        private final Consumer<Visibility.@Nullable ReadIndex> completion;
+
+        IndexCall(Consumer<Visibility.@Nullable ReadIndex> completion) {
+            this.completion = completion;
+        }
+
+        @Override
+        void answered(Answer answer) {
+            completion.accept(new Visibility.ReadIndex(answer.getIncarnation(), answer.getIndex(), answer.getHolder()));
+        }
+
+        @Override
+        void failed(Outcome outcome, String reason, String leader) {
+            completion.accept(null);
         }
     }
 

@@ -37,6 +37,7 @@ import io.meridian.proto.ForwardingGrpc;
 import io.meridian.proto.NodeRequest;
 import io.meridian.proto.PiggybackedRead;
 import io.meridian.proto.ReadRequest;
+import io.meridian.proto.RegionIndexRequest;
 import io.meridian.proto.WakeupRequest;
 import io.meridian.router.local.BlockedClients;
 import io.meridian.router.local.LocalRead;
@@ -141,6 +142,7 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
                     case BATCH -> batch(id, request.getBatch());
                     case READ -> read(id, request.getRead());
                     case APPLIED -> applied(id, request.getApplied());
+                    case REGION_INDEX -> regionIndex(id, request.getRegionIndex());
                     case WAKEUP -> block(id, request.getWakeup());
                     case WAKEUP_END -> endWakeup(request.getWakeupEnd().getRequest());
                     case NODE -> node(id, request.getNode());
@@ -173,6 +175,7 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
             batch.traced(request.getTraced());
             batch.epoch(request.getEpoch());
             batch.accounts(longReads.budgets().accountsOf(replica));
+            String region = request.getRegion();
             replica.submit(batch, new CommandBatch.Completion() {
                 // Written on the thread that then delivers the replies.
                 private List<CommandBatch.ItemTime> times = List.of();
@@ -200,6 +203,7 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
                             .setIncarnation(incarnation)
                             .setIndex(index)
                             .setAppliedBefore(isDuplicate)
+                            .setNeedsQuorum(replica.visibility().hasQuorum(region))
                             .addAllTimes(Wire.times(times));
                     debts.forEach(debt -> answer.addDebts(Wire.debt(debt)));
                     if (stages != null) {
@@ -435,10 +439,42 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
                     fail(id, Outcome.NOT_APPLIED, "some records of the database are missing here", "");
                 } else if (request.hasEpoch() && replica.epoch() != request.getEpoch()) {
                     fail(id, Outcome.NOT_APPLIED, "index " + index + " is of another epoch", "");
-                } else if (replica.hasIncarnation(request.getIncarnation())) {
+                } else if (!replica.hasIncarnation(request.getIncarnation())) {
+                    fail(id, Outcome.NOT_APPLIED, "index " + index + " is of another incarnation", "");
+                } else {
+                    answerWhenVisible(id, replica, request.getVisibleIn(), index);
+                }
+            });
+        }
+
+        /** @param region empty for none, which has no quorum */
+        private void answerWhenVisible(long id, Replica replica, String region, long index) {
+            replica.visibility().whenVisibleIn(region, index, isVisible -> {
+                if (isVisible) {
                     answer(id, Answer.newBuilder().setIndex(index).build());
                 } else {
-                    fail(id, Outcome.NOT_APPLIED, "index " + index + " is of another incarnation", "");
+                    fail(id, Outcome.NOT_APPLIED, "too few replicas in " + region + " have index " + index, "");
+                }
+            });
+        }
+
+        private void regionIndex(long id, RegionIndexRequest request) {
+            Replica replica = replicas.get(request.getGroup());
+            if (replica == null || replica.epoch() != request.getEpoch()) {
+                fail(id, Outcome.NOT_APPLIED, "no replica of " + request.getGroup() + " in that epoch", "");
+                return;
+            }
+            replica.visibility().readIndex(false, found -> {
+                if (found == null) {
+                    fail(id, Outcome.NOT_APPLIED, "no read index was found in time", "");
+                } else {
+                    answer(
+                            id,
+                            Answer.newBuilder()
+                                    .setIncarnation(found.incarnation())
+                                    .setIndex(found.index())
+                                    .setHolder(found.holder())
+                                    .build());
                 }
             });
         }

@@ -62,9 +62,10 @@ final class Wire {
     record Sender(String group, long origin) {}
 
     /** Builds the message for a batch. It shares the batch's bytes, which do not change once it is sent. */
-    static BatchRequest batch(String group, CommandBatch batch, List<Args> reads) {
+    static BatchRequest batch(String group, String region, CommandBatch batch, List<Args> reads) {
         BatchRequest.Builder request = BatchRequest.newBuilder()
                 .setGroup(group)
+                .setRegion(region)
                 .setOrigin(batch.origin())
                 .setSequence(batch.sequence())
                 .setAckedBelow(batch.ackedBelow())

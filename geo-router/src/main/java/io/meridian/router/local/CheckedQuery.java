@@ -85,7 +85,7 @@ public final class CheckedQuery implements Query {
      * A bounded read always measures again.
      */
     public void reuseStaleness(boolean isOn) {
-        isStalenessKnown = isOn && stalenessMillis != Long.MAX_VALUE;
+        isStalenessKnown = isOn && stalenessMillis != Long.MAX_VALUE && !level.isLinearizable();
     }
 
     /** The run time of the last timed query, excluding the wait for the group's lock. */
@@ -179,7 +179,10 @@ public final class CheckedQuery implements Query {
     public Reply on(KeyspaceView keys) {
         isLong = false;
         Replica source = replica;
-        if (source != null && !isStalenessKnown) {
+        if (level.isLinearizable()) {
+            // The replica has applied the read index.
+            stalenessMillis = 0;
+        } else if (source != null && !isStalenessKnown) {
             // Measured under the group's lock. The state may have aged while the query waited for the lock, and after
             // its release the replica may be fresher than what was read.
             stalenessMillis = source.stalenessMillis();
@@ -193,6 +196,9 @@ public final class CheckedQuery implements Query {
         }
         if (tokenGeneration != Provenance.NONE && keys.databases().isRotatedSince(database, tokenGeneration)) {
             return Errors.TOKEN_ROTATED;
+        }
+        if (level.isLinearizable()) {
+            keys.settleByEntriesOnly();
         }
         if (mustBeShort) {
             keys.requireShort();

@@ -11,6 +11,7 @@ import io.meridian.engine.notify.Effects.Name;
 import io.meridian.router.common.RedactedArgs;
 import io.meridian.router.common.ReplySink;
 import io.meridian.router.local.BlockedClients;
+import io.meridian.router.route.RoutedLayout;
 import io.meridian.router.stats.SessionTraces;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -48,6 +49,10 @@ final class InflightBatch {
     boolean inFlight;
     // Whether the leader has answered. The replies may still wait until the local replica has applied the entry.
     boolean isAnswered;
+    // Whether the region's quorum must have applied the writes before they are acknowledged.
+    boolean needsQuorum;
+    // The layouts of its moved databases whose fences may not be visible in the region yet; nearly always none.
+    List<RoutedLayout> layouts = List.of();
     boolean maybeApplied;
     // The most recent reason that a node gave for rejecting the batch.
     String reason = "";

@@ -9,10 +9,12 @@ import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CommandBatch.ItemTime;
 import io.meridian.engine.entry.CommandCodec;
+import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.TimeAccounts;
 import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.notify.Effects.Name;
 import io.meridian.engine.packed.Slabs;
+import io.meridian.engine.placement.Layout;
 import io.meridian.router.budget.TimeBudgets;
 import io.meridian.router.common.Loop;
 import io.meridian.router.common.NodeContext;
@@ -22,6 +24,8 @@ import io.meridian.router.local.BlockedClients;
 import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.LeaderRequest;
 import io.meridian.router.route.Peers;
+import io.meridian.router.route.RegionWait;
+import io.meridian.router.route.RoutedLayout;
 import io.meridian.router.stats.Counters;
 import io.meridian.router.stats.SessionTraces;
 import io.meridian.router.trace.Trace;
@@ -30,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +60,7 @@ public final class ProposalBuffer {
     private final NodeContext context;
     private final Loop loop;
     private final Peers peers;
+    private final RegionWait regionWait;
     private final BlockedClients blockedClients;
     private final Counters counters;
     private final TimeBudgets timeBudgets;
@@ -87,6 +93,7 @@ public final class ProposalBuffer {
             Loop loop,
             GroupRoute route,
             Peers peers,
+            RegionWait regionWait,
             BlockedClients blockedClients,
             Counters counters,
             TimeBudgets timeBudgets) {
@@ -97,6 +104,7 @@ public final class ProposalBuffer {
         this.handover = new ReplyHandover(loop, context.environment());
         this.route = route;
         this.peers = peers;
+        this.regionWait = regionWait;
         this.blockedClients = blockedClients;
         this.counters = counters;
         this.timeBudgets = timeBudgets;
@@ -181,6 +189,15 @@ public final class ProposalBuffer {
         // The reply holds a copy of each short string that it names. The first is covered by the limit on commands.
         long copiedBytes = (long) Math.max(0, args.count() - 2) * Slabs.RECORD_BYTES_MAX;
         append(batch, client, sink, spec, size, args.heapBytes() + copiedBytes);
+    }
+
+    /** Makes the open batch's replies wait until {@link RoutedLayout#areFencesVisible}. */
+    public void awaitFences(RoutedLayout layout) {
+        InflightBatch batch = Objects.requireNonNull(open);
+        if (!batch.layouts.contains(layout)) {
+            batch.layouts =
+                    Stream.concat(batch.layouts.stream(), Stream.of(layout)).toList();
+        }
     }
 
     /** Attaches a trace to the open batch. */
@@ -323,6 +340,7 @@ public final class ProposalBuffer {
         private final Thread loopThread = Thread.currentThread();
         private List<ItemTime> times = List.of();
         private Optional<CommandBatch.Stages> stages = Optional.empty();
+        private boolean needsQuorum;
 
         BatchCallback(InflightBatch batch, int ticket, String target) {
             super(target);
@@ -334,6 +352,16 @@ public final class ProposalBuffer {
         @Override
         public void staged(CommandBatch.Stages reported) {
             stages = Optional.of(reported);
+        }
+
+        @Override
+        public String region() {
+            return context.region();
+        }
+
+        @Override
+        public void needsQuorum() {
+            needsQuorum = true;
         }
 
         private void recordTrips(long index) {
@@ -363,6 +391,7 @@ public final class ProposalBuffer {
                 if (batch.ticket == ticket) {
                     batch.recordTimes(times, replies, context.commands());
                     recordTrips(index);
+                    batch.needsQuorum = node().equals(context.self()) ? mayHaveQuorum() : needsQuorum;
                 }
                 onAnswer(batch, ticket, replies, incarnation, index, isDuplicate);
             };
@@ -378,6 +407,14 @@ public final class ProposalBuffer {
         public void failed(CommandBatch.Outcome outcome, String reason) {
             loop.run(() -> ProposalBuffer.this.failed(batch, ticket, outcome, reason, this));
         }
+    }
+
+    /** Whether the local replica, which has just applied a batch as the leader, cannot rule out a quorum here. */
+    private boolean mayHaveQuorum() {
+        Replica own = route.localReplica();
+        return own == null
+                ? route.readsByQuorumIn(context.region(), context.topology())
+                : own.visibility().hasQuorum(context.region());
     }
 
     /**
@@ -409,12 +446,32 @@ public final class ProposalBuffer {
                         incarnation,
                         index,
                         context.localWaitMillis(),
-                        () -> loop.run(() -> applied(batch, replies, incarnation, index)))) {
-            applied(batch, replies, incarnation, index);
+                        () -> loop.run(() -> awaitRegion(batch, replies, incarnation, index)))) {
+            awaitRegion(batch, replies, incarnation, index);
         } else {
             // A resend may have been waiting for this batch to return.
             resendIfDrained();
         }
+    }
+
+    /** Answers a batch once every read at the level {@code region} in this region sees its writes. */
+    private void awaitRegion(InflightBatch batch, Reply[] replies, long incarnation, long index) {
+        if (batch.batch.writes() == 0 || (!batch.needsQuorum && batch.layouts.isEmpty())) {
+            applied(batch, replies, incarnation, index);
+            return;
+        }
+        Layout.Fence entry =
+                batch.needsQuorum ? new Layout.Fence(route.name(), incarnation, index, batch.batch.epoch()) : null;
+        regionWait.await(route, entry, batch.layouts, batch.deadlineNanos, isVisible -> {
+            if (isVisible) {
+                applied(batch, replies, incarnation, index);
+            } else {
+                failBatch(batch, RouterErrors.notVisible(route.name(), context.region()), RouterErrors.READ_ABORTED);
+                resendIfDrained();
+            }
+        });
+        // A resend may have been waiting for this batch to return.
+        resendIfDrained();
     }
 
     private void applied(InflightBatch batch, Reply[] replies, long incarnation, long index) {

@@ -8,6 +8,7 @@ import io.meridian.router.common.NodeContext;
 import io.meridian.router.local.BlockedClients;
 import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.Peers;
+import io.meridian.router.route.RegionWait;
 import io.meridian.router.stats.Counters;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ public final class ProposalBuffers {
     private final NodeContext context;
     private final Loop loop;
     private final Peers peers;
+    private final RegionWait regionWait;
     private final BlockedClients blockedClients;
     private final Counters counters;
     private final TimeBudgets timeBudgets;
@@ -28,12 +30,14 @@ public final class ProposalBuffers {
             NodeContext context,
             Loop loop,
             Peers peers,
+            RegionWait regionWait,
             BlockedClients blockedClients,
             Counters counters,
             TimeBudgets timeBudgets) {
         this.context = context;
         this.loop = loop;
         this.peers = peers;
+        this.regionWait = regionWait;
         this.blockedClients = blockedClients;
         this.counters = counters;
         this.timeBudgets = timeBudgets;
@@ -45,7 +49,7 @@ public final class ProposalBuffers {
         }
         ProposalBuffer buffer = buffers[route.ordinal()];
         if (buffer == null) {
-            buffer = new ProposalBuffer(context, loop, route, peers, blockedClients, counters, timeBudgets);
+            buffer = new ProposalBuffer(context, loop, route, peers, regionWait, blockedClients, counters, timeBudgets);
             buffers[route.ordinal()] = buffer;
         }
         return buffer;

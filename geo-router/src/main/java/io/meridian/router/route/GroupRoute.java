@@ -16,6 +16,8 @@ import io.meridian.router.common.RouterErrors;
 import io.meridian.router.local.OpenWatches;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +40,8 @@ public final class GroupRoute {
     private int next;
     // The highest index that the local replica failed to apply in time. Until it has, write replies do not wait for it.
     private volatile long missedIndex;
+    // Set while a write that got UNKNOWN for that reason is still not visible in this region.
+    private final AtomicBoolean lacksQuorum = new AtomicBoolean();
     private final OpenWatches watches = new OpenWatches();
     // The replica's applied index at the last tick (guarded by the monitor), and at the tick before that.
     private long lastApplied;
@@ -175,6 +179,27 @@ public final class GroupRoute {
         return group.isOn(node);
     }
 
+    /** Whether a region has replicas of the group but at most half of its voters, and so reads through a quorum. */
+    public boolean readsByQuorumIn(String region, Topology topology) {
+        Group now = group;
+        Predicate<NodeId> isThere = node -> topology.regionOf(node.name())
+                .filter(its -> its.name().equals(region))
+                .isPresent();
+        return now.nodes().stream().anyMatch(isThere)
+                && 2 * now.voters().stream().filter(isThere).count()
+                        <= now.voters().size();
+    }
+
+    /** Whether too few replicas of this region apply the group's writes for this node to acknowledge them. */
+    public boolean lacksQuorum() {
+        return lacksQuorum.get();
+    }
+
+    /** Sets {@link #lacksQuorum()}, and returns whether that has changed it. */
+    boolean lacksQuorum(boolean isLacking) {
+        return lacksQuorum.compareAndSet(!isLacking, isLacking);
+    }
+
     public OpenWatches watches() {
         return watches;
     }
@@ -204,7 +229,11 @@ public final class GroupRoute {
 
     /** Rejects a parsed command that needs a higher feature level than the group has. */
     public void requireLevel(Args args) {
-        int needed = args.featureLevel();
+        requireLevel(args.featureLevel());
+    }
+
+    /** Throws if the group has a lower feature level. */
+    public void requireLevel(int needed) {
         int level = view.featureLevel();
         if (needed > level) {
             // An upstream does not report which nodes hold the feature level back.

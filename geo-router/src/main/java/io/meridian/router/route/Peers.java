@@ -8,6 +8,7 @@ import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.entry.Provenance;
 import io.meridian.engine.entry.Replica;
+import io.meridian.engine.entry.Visibility;
 import io.meridian.engine.placement.Layout;
 import io.meridian.proto.FeedRequest;
 import io.meridian.proto.FeedUpdate;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The router's interface to other nodes. Safe for any thread; completions may run on any thread. */
@@ -54,6 +56,16 @@ public interface Peers {
     void whenApplied(String node, AwaitedEntry entry, Runnable onApplied, Runnable onUnknown);
 
     /**
+     * Asks an upstream in this region for a {@linkplain Visibility#readIndex read index} at the level {@code region}.
+     *
+     * @param completion receives null after a failure
+     */
+    default void regionIndex(
+            String node, String group, long epoch, Consumer<Visibility.@Nullable ReadIndex> completion) {
+        completion.accept(null);
+    }
+
+    /**
      * Queues a blocked client at the group's leader, see {@link BlockedClients#block}.
      *
      * @return an action that releases the wake-up or cancels the wait
@@ -79,8 +91,13 @@ public interface Peers {
      * @param position its incarnation is 0 if unknown. A replica of another incarnation or epoch has not applied it
      * @param isOnDisk whether the entry must also be synced to that node's disk
      * @param recordsOf the database for which {@link Replica#hasRecords} must hold too, if any
+     * @param visibleIn a region for which {@link Visibility#whenVisibleIn} must succeed too; empty for none
      */
-    record AwaitedEntry(Layout.Fence position, boolean isOnDisk, OptionalInt recordsOf) {
+    record AwaitedEntry(Layout.Fence position, boolean isOnDisk, OptionalInt recordsOf, String visibleIn) {
+        public AwaitedEntry(Layout.Fence position, boolean isOnDisk, OptionalInt recordsOf) {
+            this(position, isOnDisk, recordsOf, "");
+        }
+
         public AwaitedEntry(Layout.Fence position, boolean isOnDisk) {
             this(position, isOnDisk, OptionalInt.empty());
         }
@@ -163,5 +180,13 @@ public interface Peers {
     interface ForwardCompletion extends CommandBatch.Completion {
         /** Called before {@code failed} if the other node knows a leader. */
         void leaderHint(String node);
+
+        /** Called before {@code applied} if the sender's region {@linkplain Visibility#hasQuorum has a quorum}. */
+        default void needsQuorum() {}
+
+        /** The sender's region. */
+        default String region() {
+            return "";
+        }
     }
 }

@@ -15,6 +15,8 @@ public final class RoutedLayout {
     private final boolean isHeld;
     // Only ever set to true, so a thread that misses the write just checks again.
     private boolean areKnownLocally;
+    // Likewise.
+    private boolean areFencesVisible;
 
     /**
      * @param routes one per group of the layout, in the same order
@@ -26,6 +28,7 @@ public final class RoutedLayout {
         this.routes = List.copyOf(routes);
         this.isHeld = isHeld;
         this.areKnownLocally = layout.generation() == 0;
+        this.areFencesVisible = layout.generation() == 0;
     }
 
     RoutedLayout held(boolean isOn) {
@@ -73,6 +76,18 @@ public final class RoutedLayout {
         }
         areKnownLocally = routes.stream().allMatch(this::hasOwnership);
         return hasOwnership(route);
+    }
+
+    /**
+     * Whether every read at the level {@code region} in this region is known to see the layout's fences. Until then, a
+     * node with an older layout could read the keys in their former group, and miss a write to their new one.
+     */
+    public boolean areFencesVisible() {
+        return areFencesVisible;
+    }
+
+    void fencesBecameVisible() {
+        areFencesVisible = true;
     }
 
     /** Whether another node's replica, with this key ownership, knows that the database has moved. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.session;
 
+import io.meridian.router.consistency.ReadRounds;
 import io.meridian.router.local.BlockedClients;
 import io.meridian.router.local.LongReads;
 import io.meridian.router.propose.ProposalBuffers;
@@ -12,6 +13,7 @@ import io.meridian.router.route.Peers;
 public record GroupAccess(
         ProposalBuffers proposalBuffers,
         LeaderCalls leaderCalls,
+        ReadRounds readRounds,
         Peers peers,
         InternalReader reader,
         LongReads longReads,

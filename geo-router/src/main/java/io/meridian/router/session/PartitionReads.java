@@ -139,7 +139,10 @@ public final class PartitionReads {
             }
             try {
                 Command.Read read = (Command.Read) context.commands().require(query);
-                if (!reads.accept(read, query, route, needed, new QuerySink(answer))) {
+                boolean isAccepted = needed.isLinearizable()
+                        ? reads.acceptForLeader(read, query, route, new QuerySink(answer))
+                        : reads.accept(read, query, route, needed, new QuerySink(answer));
+                if (!isAccepted) {
                     loop.schedule(() -> query(query, needed, answer), RETRY_MILLIS);
                 }
             } catch (CommandException refused) {

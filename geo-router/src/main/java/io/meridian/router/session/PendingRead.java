@@ -76,6 +76,8 @@ final class PendingRead {
     private @Nullable String askedForPage;
     // Without a local replica, the read alternates between the upstream and the leader.
     private boolean isAtUpstream;
+    // The holder of the read index is asked once, before the leader, which may be in another region or cut off.
+    private boolean mayAskHolder;
     private @Nullable Future<?> deadlineTimer;
     private @Nullable Future<?> fallbackTimer;
     private @Nullable Future<?> settleTimer;
@@ -91,7 +93,7 @@ final class PendingRead {
      */
     record Request(
             GroupRoute route,
-            Consistency level,
+            Source source,
             int databaseId,
             int number,
             Spec command,
@@ -99,7 +101,21 @@ final class PendingRead {
             Args args,
             long heapBytes,
             ReplySink sink,
-            Supplier<Args> line) {}
+            Supplier<Args> line) {
+        Consistency level() {
+            return source.level();
+        }
+    }
+
+    /**
+     * Which replicas may answer a read.
+     *
+     * @param needsLeader whether only the leader may, once a majority has confirmed it
+     * @param holder see {@link io.meridian.engine.entry.Visibility.ReadIndex#holder}
+     */
+    record Source(Consistency level, boolean needsLeader, String holder) {
+        static final Source LEADER = new Source(Consistency.LINEARIZABLE, true, "");
+    }
 
     /**
      * A read's result and its source.
@@ -146,16 +162,22 @@ final class PendingRead {
         isUnsettled = false;
         isLong = false;
         isAtUpstream = false;
+        mayAskHolder = !request.source().holder().isEmpty()
+                && !request.source().holder().equals(context.self());
         deadlineTimer = loop.scheduleCancellable(this::expire, context.requestTimeoutMillis());
-        if (reads.canReadLocally(route, request.level())) {
+        if (canReadLocally()) {
             readLocally();
-        } else if (reads.canWaitLocally(route, request.level())) {
+        } else if (!request.source().needsLeader() && reads.canWaitLocally(route, request.level())) {
             // The delay gives the leader time to apply the minimum index. The local replica may still answer first.
             fallbackTimer = loop.scheduleCancellable(this::readRemotely, reads.localWaitMillis(route, request.level()));
             waitLocally();
         } else {
             readRemotely();
         }
+    }
+
+    private boolean canReadLocally() {
+        return !request.source().needsLeader() && reads.canReadLocally(route, request.level());
     }
 
     private void waitLocally() {
@@ -175,9 +197,9 @@ final class PendingRead {
 
     /** Continues after a local wait. An earlier read may have raised the minimum index in the meantime. */
     private void onLocalProgress() {
-        if (reads.canReadLocally(route, request.level())) {
+        if (canReadLocally()) {
             readLocally();
-        } else if (route.servesLocally()) {
+        } else if (!request.source().needsLeader() && route.servesLocally()) {
             waitLocally();
         }
     }
@@ -237,8 +259,9 @@ final class PendingRead {
     }
 
     private LocalRead localRead(Replica own) {
+        boolean hasNewestUsers = own.isLeader() || request.level().isLinearizable();
         Query checked =
-                CallerCheck.around(request.query(), own.isLeader() ? caller : null, context.commands(), request.args());
+                CallerCheck.around(request.query(), hasNewestUsers ? caller : null, context.commands(), request.args());
         Query query = TokenCheck.around(checked, request.databaseId(), tokenGeneration);
         return new LocalRead(longReads, own, request.databaseId(), request.number(), query);
     }
@@ -273,15 +296,21 @@ final class PendingRead {
     private void readRemotely() {
         cancel(fallbackTimer);
         // Since the last check, this node may have become fresh, or started to serve or to lead.
-        if (!isUnsettled && reads.canReadLocally(route, request.level())) {
+        if (!isUnsettled && canReadLocally()) {
             readLocally();
             return;
         }
         isAtUpstream = !isAtUpstream && route.remote().filter(this::askUpstream).isPresent();
         route.remote()
-                .filter(_ -> !request.level().isLinearizable())
+                .filter(_ -> !request.source().needsLeader())
                 .ifPresent(remote -> monitorUpstream(remote, remote.status().upstream()));
-        if (!isAtUpstream) {
+        if (isAtUpstream) {
+            return;
+        }
+        if (mayAskHolder && !isUnsettled) {
+            mayAskHolder = false;
+            askHolder();
+        } else {
             askLeader();
         }
     }
@@ -321,13 +350,26 @@ final class PendingRead {
     /** Sends the read to the upstream; returns false if the upstream is not allowed to answer it. */
     private boolean askUpstream(RemoteReplica remote) {
         RemoteReplica.UpstreamStatus status = remote.status();
-        if (!reads.mayAskUpstream(status, request.level())) {
+        if (request.source().needsLeader() || !reads.mayAskUpstream(status, request.level())) {
             return false;
         }
-        UpstreamCallback callback = new UpstreamCallback(status.upstream());
+        askReplica(status.upstream(), remote.awaitedIndex());
+        return true;
+    }
+
+    private void askHolder() {
+        if (route.remote().isEmpty()) {
+            fallbackTimer = loop.scheduleCancellable(this::readRemotely, SILENT_MILLIS);
+        }
+        askReplica(request.source().holder(), 0);
+    }
+
+    /** Sends the read to a replica that need not lead, and that first waits briefly for an index. */
+    private void askReplica(String node, long awaitedIndex) {
+        UpstreamCallback callback = new UpstreamCallback(node);
         leader.stayWith(callback);
         MinIndex min = remoteMinIndex();
-        long minIndex = request.level().isEventual() ? 0 : remote.minIndexOf(min.incarnation(), min.index());
+        long minIndex = request.level().isEventual() ? 0 : route.view().minIndexOf(min.incarnation(), min.index());
         Peers.ForwardedRead read = new Peers.ForwardedRead(
                 route.name(),
                 route.epoch(),
@@ -338,13 +380,12 @@ final class PendingRead {
                 min.incarnation(),
                 request.args(),
                 new Peers.UpstreamOptions(
-                        Math.max(minIndex, remote.awaitedIndex()),
+                        Math.max(minIndex, awaitedIndex),
                         context.localWaitMillis(),
                         request.level().isEventual()),
                 tokenGeneration,
                 null);
-        peers.read(status.upstream(), read, callback);
-        return true;
+        peers.read(node, read, callback);
     }
 
     private void askLeader() {
@@ -380,7 +421,7 @@ final class PendingRead {
                     route.epoch(),
                     request.databaseId(),
                     request.number(),
-                    request.level().limitsStaleness() || isUnsettled,
+                    request.level().limitsStaleness() || request.source().needsLeader() || isUnsettled,
                     min.index(),
                     min.incarnation(),
                     request.args(),

@@ -97,7 +97,8 @@ public final class PipelineOrder {
     private Start afterWrite(Args args) {
         // A read inside a log entry sees the newest state. In a read-only batch it is answered from the memory of a
         // presumed leader, which guarantees only that the session sees its own writes.
-        boolean mustShareEntry = consistency.level().limitsStaleness();
+        boolean mustShareEntry =
+                consistency.level().limitsStaleness() || consistency.level().isRegion();
         return mustShareEntry && !proposalBuffers.of(routing.current()).isOpen(lastWriteSequence, args)
                 ? Start.LATER
                 : Start.WITH_THE_WRITE;

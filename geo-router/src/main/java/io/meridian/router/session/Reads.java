@@ -11,9 +11,11 @@ import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.entry.Caller;
+import io.meridian.engine.entry.CallerCheck;
 import io.meridian.engine.entry.ExpiryQuery;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.Transaction;
+import io.meridian.engine.entry.Visibility;
 import io.meridian.engine.index.IndexRequest;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.metadata.Consistency;
@@ -31,6 +33,7 @@ import io.meridian.router.propose.BufferBudget;
 import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.RemoteReplica;
 import io.meridian.router.route.Routing;
+import io.meridian.router.session.PendingRead.Source;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.function.BooleanSupplier;
@@ -129,12 +132,13 @@ public final class Reads {
             startAlone(read, args.retained(), route, page.closing(), sink);
             return true;
         }
-        boolean needsLeader = query instanceof IndexRequest.OnLeader;
-        return accept(read, args, route, needsLeader ? Consistency.LINEARIZABLE : consistency.level(), sink);
+        return query instanceof IndexRequest.OnLeader
+                ? acceptForLeader(read, args, route, sink)
+                : accept(read, args, route, consistency.level(), sink);
     }
 
     private void startAlone(Command.Read read, Args line, GroupRoute route, @Nullable Args closing, ReplySink sink) {
-        PendingRead.Request request = requestOf(read, line, route, Consistency.LINEARIZABLE, sink);
+        PendingRead.Request request = requestOf(read, line, route, Source.LEADER, sink);
         closeCommand = closing;
         isAnyLong = true;
         start(request);
@@ -177,11 +181,13 @@ public final class Reads {
         }
         // An earlier pending read may be answered by a fresher replica, and this one must not see an older state.
         boolean isNext = pending.isEmpty() || level.isEventual();
-        if (isNext && canReadLocally(route, level)) {
+        if (isNext && !needsLeader(route, level) && canReadLocally(route, level)) {
             // A reply that queues behind others outlives the input buffer, and may refer to the command's arguments.
             Args line = unanswered.getAsInt() == 0 ? args : args.retained();
             boolean isTimed = recorder.isDue(read.spec());
-            Reply reply = readLocally(route, parse(read, line, route), level, isTimed);
+            Query query = CallerCheck.around(
+                    parse(read, line, route), level.isLinearizable() ? login.caller() : null, context.commands(), line);
+            Reply reply = readLocally(route, query, level, isTimed);
             if (reply != null) {
                 if (isTimed && sink.isAnswer(reply)) {
                     recorder.recordTime(read.spec(), checkedQuery.nanos(), true, () -> args);
@@ -191,19 +197,38 @@ public final class Reads {
                 return true;
             }
         }
+        return tryStart(read, args, route, sourceOf(route, level), sink);
+    }
+
+    /** Accepts a linearizable read that must run on the leader, or must see more than the session's read index. */
+    public boolean acceptForLeader(Command.Read read, Args args, GroupRoute route, ReplySink sink) {
+        return !isAnyLong && tryStart(read, args, route, Source.LEADER, sink);
+    }
+
+    private boolean tryStart(Command.Read read, Args args, GroupRoute route, Source source, ReplySink sink) {
         if (pending.size() >= pendingMax || !hasCapacity(route)) {
             return false;
         }
-        start(requestOf(read, args.retained(), route, level, sink));
+        start(requestOf(read, args.retained(), route, source, sink));
         return true;
     }
 
+    /** Whether a read lacks the read index that its level needs. */
+    private boolean needsLeader(GroupRoute route, Consistency level) {
+        return level.needsReadIndex() && consistency.gate().indexFor(route, level) == null;
+    }
+
+    private Source sourceOf(GroupRoute route, Consistency level) {
+        Visibility.ReadIndex index = level.needsReadIndex() ? consistency.gate().indexFor(route, level) : null;
+        return new Source(level, level.needsReadIndex() && index == null, index == null ? "" : index.holder());
+    }
+
     private PendingRead.Request requestOf(
-            Command.Read read, Args kept, GroupRoute route, Consistency level, ReplySink sink) {
+            Command.Read read, Args kept, GroupRoute route, Source source, ReplySink sink) {
         Query query = parse(read, kept, route);
         return new PendingRead.Request(
                 route,
-                level,
+                source,
                 login.databaseId(),
                 clientState.selected(),
                 read.spec(),
@@ -237,7 +262,7 @@ public final class Reads {
         asked.attach(transaction.encoded());
         start(new PendingRead.Request(
                 route,
-                needsNewest ? Consistency.LINEARIZABLE : consistency.level(),
+                needsNewest ? Source.LEADER : sourceOf(route, consistency.level()),
                 login.databaseId(),
                 clientState.selected(),
                 context.exec(),
@@ -273,7 +298,7 @@ public final class Reads {
     void accept(Spec watch, Args line, GroupRoute route, ReplySink sink) {
         start(new PendingRead.Request(
                 route,
-                Consistency.SESSION,
+                sourceOf(route, Consistency.SESSION),
                 login.databaseId(),
                 clientState.selected(),
                 watch,
@@ -464,11 +489,13 @@ public final class Reads {
                 || (reply instanceof Reply.Array replies && !replies.items().isEmpty());
     }
 
-    /** Whether the local replica may answer a read at the session's level now. */
+    /** Whether {@link #readLocally} may answer a transaction now. A linearizable one must also check its caller. */
     boolean canReadLocally(GroupRoute route) {
-        return canReadLocally(route, consistency.level());
+        Consistency level = consistency.level();
+        return !level.isLinearizable() && !needsLeader(route, level) && canReadLocally(route, level);
     }
 
+    /** Whether the local replica may answer a read now, if it has the read index that its level needs. */
     boolean canReadLocally(GroupRoute route, Consistency level) {
         return canWaitLocally(route, level)
                 && (level.isEventual() || isAtMinIndex(route))
@@ -477,8 +504,7 @@ public final class Reads {
 
     /** Whether the local replica may answer a read at this level once it is fresh enough. */
     boolean canWaitLocally(GroupRoute route, Consistency level) {
-        return !level.isLinearizable()
-                && (level.isEventual() ? route.isServing() : route.servesLocally())
+        return (level.isEventual() ? route.isServing() : route.servesLocally())
                 && routing.layout().isKnownLocally(route);
     }
 

@@ -169,6 +169,11 @@ public final class Transactions implements Session.TransactionControl, Routing.T
         return multi != null && multi.hasWrites();
     }
 
+    /** Whether EXEC would be one read at the session's level. */
+    public boolean needsReadIndex() {
+        return multi != null && !multi.hasWrites() && !multi.isAborted() && watched.watches.isEmpty();
+    }
+
     int size() {
         return multi == null ? 0 : multi.size();
     }

@@ -244,6 +244,9 @@ public final class Writes implements BatchClient {
 
     private void wrote(long sequence) {
         order.wrote(sequence);
+        if (!routing.layout().areFencesVisible()) {
+            proposalBuffer().awaitFences(routing.layout());
+        }
         trace();
         if (tracking.tracksWrites()) {
             tracking.wrote(sequence, proposalBuffer().lastPosition());

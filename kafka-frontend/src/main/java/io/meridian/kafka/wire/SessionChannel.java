@@ -155,6 +155,8 @@ final class SessionChannel implements CommandChannel {
             throttleMillis.addAndGet(TimeUnit.NANOSECONDS.toMillis(clock.nanos() - throttledNanos));
             throttledNanos = null;
         }
+        // Each command has arrived on its own.
+        session.inputArrived();
         return true;
     }
 

@@ -16,7 +16,6 @@ public final class ReplicaCounters {
     public final LongAdder unknowns = new LongAdder();
     public final LongAdder readIndexes = new LongAdder();
     public final LongAdder fullReadIndexes = new LongAdder();
-    public final LongAdder linearizableReads = new LongAdder();
     public final LongAdder snapshotsSaved = new LongAdder();
     public final LongAdder snapshotsLoaded = new LongAdder();
     public final LongAdder commitPushes = new LongAdder();
@@ -76,7 +75,7 @@ public final class ReplicaCounters {
         return unknowns.sum();
     }
 
-    /** Quorum rounds for linearizable reads. */
+    /** Rounds for the leader's read index, in any role. */
     public long readIndexes() {
         return readIndexes.sum();
     }
@@ -84,10 +83,6 @@ public final class ReplicaCounters {
     /** Quorum rounds that fell back to all voters, because a chosen voter did not answer or was in another term. */
     public long fullReadIndexes() {
         return fullReadIndexes.sum();
-    }
-
-    public long linearizableReads() {
-        return linearizableReads.sum();
     }
 
     public long snapshotsSaved() {

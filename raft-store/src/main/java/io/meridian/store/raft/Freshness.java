@@ -113,6 +113,12 @@ public final class Freshness {
         return freshNanos.get() != NEVER;
     }
 
+    /** Whether everything that was committed by that time is visible here. */
+    public boolean isFreshAt(long nanos) {
+        long fresh = freshNanos.get();
+        return fresh != NEVER && fresh - nanos >= 0;
+    }
+
     /** An upper bound on the age of the state here; Long.MAX_VALUE if unknown. */
     public long stalenessNanos() {
         detectSuspend();

@@ -40,6 +40,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -374,6 +375,14 @@ public final class RaftMember implements Supplier<Node> {
                 && members.getConf().getPeers().equals(voters);
     }
 
+    /** Whether the log's last configuration has a replica on a node. Takes no lock. */
+    public boolean hasMemberOn(String name) {
+        ConfigurationEntry members = isStarted() ? node.members() : null;
+        return members != null
+                && Stream.concat(members.listPeers().stream(), members.listLearners().stream())
+                        .anyMatch(member -> member.getIp().equals(name));
+    }
+
     /** Whether no change of members is in progress in the log, not even one that an earlier leader began. */
     public boolean hasCommittedVoters() {
         ConfigurationEntry members = node.members();
@@ -428,7 +437,7 @@ public final class RaftMember implements Supplier<Node> {
     }
 
     /** Paces the entries for voters that the quorum does not need. */
-    SpareVoters spareVoters() {
+    public SpareVoters spareVoters() {
         return options.spareVoters();
     }
 

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A linearizable read: waits for a round of {@link ReadIndexes}, then runs.
+ * A linearizable read: waits for a round of {@link ReadIndexes} and for its index, then runs.
  *
  * <p>A key that has expired by this node's clock may not have by a later leader's, or may be extended by an earlier
  * entry that is not committed yet. A query that met such a key is therefore answered only after an entry with a later
@@ -57,6 +57,9 @@ public final class LinearizableRead implements ReadIndexes.Read {
         @Nullable
         String failure();
 
+        /** Calls the action, on any thread, with whether the index was applied in time. */
+        void whenApplied(long index, Consumer<Boolean> action);
+
         /**
          * Runs the query once; throws if the state is temporarily unreadable.
          *
@@ -83,7 +86,17 @@ public final class LinearizableRead implements ReadIndexes.Read {
     record Attempt(Reply reply, ReadPosition shown, boolean metUnsettled, long appliedIndex, long sinceMillis) {}
 
     @Override
-    public void confirmed() {
+    public void confirmed(ReadIndexes.Indexes indexes) {
+        state.whenApplied(indexes.committed(), isApplied -> {
+            if (isApplied) {
+                start();
+            } else {
+                failed("committed entries were not applied within the deadline");
+            }
+        });
+    }
+
+    private void start() {
         try {
             reader.execute(this::read);
         } catch (RejectedExecutionException closed) {
@@ -124,7 +137,7 @@ public final class LinearizableRead implements ReadIndexes.Read {
             state.afterExpiry(database, attempt.appliedIndex(), wasRemoved -> {
                 if (wasRemoved) {
                     sinceMillis = attempt.sinceMillis();
-                    confirmed();
+                    start();
                 } else {
                     failed("a key has expired, and its removal failed");
                 }

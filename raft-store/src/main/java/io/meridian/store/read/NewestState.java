@@ -53,6 +53,11 @@ public final class NewestState implements LinearizableRead.State {
     }
 
     @Override
+    public void whenApplied(long index, Consumer<Boolean> action) {
+        var _ = progress.whenApplied(index, deadlineMillis, action);
+    }
+
+    @Override
     public LinearizableRead.Attempt attempt(int database, int number, Query query, long sinceMillis) {
         return state.read(group -> {
             long millis = sinceMillis == 0 ? clock.millis() : sinceMillis;

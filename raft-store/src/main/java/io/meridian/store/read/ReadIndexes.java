@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.read;
 
-import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.closure.ReadIndexClosure;
+import io.meridian.engine.entry.Visibility;
 import io.meridian.store.common.Callbacks;
-import io.meridian.store.common.ReplicaCounters;
 import io.meridian.time.NodeClock;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +13,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches Raft's read index protocol: one quorum round confirms for all waiting linearizable reads that the local state
- * is current. One round runs at a time, and reads that arrive meanwhile share the next.
+ * Batches the requests for a read index: one round answers all that wait. One round runs at a time, and requests that
+ * arrive meanwhile share the next.
  *
  * <p>A round is valid only for reads that were waiting before it started. Thread-safe.
  */
@@ -28,30 +26,30 @@ public final class ReadIndexes {
      */
     private static final int WAITING_MAX = 100_000;
 
-    private static final byte[] NO_CONTEXT = new byte[0];
+    /**
+     * The result of a round. The local replica may not have applied either index yet.
+     *
+     * @param acknowledged covers the writes that were acknowledged when the round began
+     * @param committed from a leader: also covers the entries that any read has seen by then
+     * @param holder see {@link Visibility.ReadIndex#holder}
+     */
+    record Indexes(long acknowledged, long committed, String holder) {}
 
-    /** A read that waits for a round. */
+    /** A read that waits for a round. One of its methods is called, on any thread. */
     interface Read {
-        /** Called, on any thread, once the latest state is applied here. */
-        void confirmed();
+        void confirmed(Indexes indexes);
 
         void failed(String reason);
     }
 
-    /** The part of Raft that reads need. */
-    interface Raft {
-        /**
-         * Completes the closure on any thread, possibly before returning. Throws IllegalStateException after shutdown.
-         */
-        void readIndex(byte[] context, ReadIndexClosure closure);
-
-        /** Reports that a quorum confirmed this replica, or its leader, as leader at some point after this time. */
-        void confirmed(long sinceNanos);
+    /** Runs the rounds. */
+    interface Quorum {
+        /** Starts a round, which may complete before this returns. */
+        void start(Read completion);
     }
 
-    private final Raft raft;
+    private final Quorum quorum;
     private final NodeClock nodeClock;
-    private final ReplicaCounters counters;
     private final long deadlineNanos;
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -59,9 +57,8 @@ public final class ReadIndexes {
     private List<Read> waiting = new ArrayList<>();
     private @Nullable Round running;
 
-    public ReadIndexes(Raft raft, ReplicaCounters counters, long deadlineMillis, NodeClock nodeClock) {
-        this.raft = raft;
-        this.counters = counters;
+    ReadIndexes(Quorum quorum, long deadlineMillis, NodeClock nodeClock) {
+        this.quorum = quorum;
         this.deadlineNanos = deadlineMillis * 1_000_000;
         this.nodeClock = nodeClock;
     }
@@ -130,7 +127,7 @@ public final class ReadIndexes {
             lock.unlock();
         }
         if (overdue != null && nodeClock.nanos() - overdue.startedNanos > deadlineNanos) {
-            overdue.fail("no quorum answered within the deadline");
+            overdue.failed("no quorum answered within the deadline");
         }
     }
 
@@ -138,7 +135,6 @@ public final class ReadIndexes {
         Round round = new Round(waiting);
         waiting = new ArrayList<>();
         running = round;
-        counters.readIndexes.increment();
         return round;
     }
 
@@ -156,44 +152,35 @@ public final class ReadIndexes {
         }
     }
 
-    private final class Round extends ReadIndexClosure {
+    private final class Round implements Read {
         private final List<Read> reads;
         private final long startedNanos = nodeClock.nanos();
         private final AtomicBoolean claimed = new AtomicBoolean();
 
         Round(List<Read> reads) {
-            // No JRaft timer, since each would stay on the timer wheel for two seconds. The store's tick times out
-            // rounds.
-            super(-1);
             this.reads = reads;
         }
 
         void send() {
-            try {
-                raft.readIndex(NO_CONTEXT, this);
-            } catch (IllegalStateException shutDown) {
-                fail("the replica is closed");
-            }
+            quorum.start(this);
         }
 
         @Override
-        public void run(Status status, long index, byte[] context) {
-            if (!status.isOk()) {
-                fail(status.getErrorMsg());
-            } else if (claimed.compareAndSet(false, true)) {
-                raft.confirmed(startedNanos);
+        public void confirmed(Indexes indexes) {
+            if (claimed.compareAndSet(false, true)) {
                 // The next round's messages are in flight while these reads run.
                 Round next = next();
                 if (next != null) {
                     next.send();
                 }
                 for (Read read : reads) {
-                    Callbacks.run(read::confirmed);
+                    Callbacks.run(() -> read.confirmed(indexes));
                 }
             }
         }
 
-        void fail(String reason) {
+        @Override
+        public void failed(String reason) {
             if (claimed.compareAndSet(false, true)) {
                 for (Read read : reads) {
                     Callbacks.run(() -> read.failed(reason));

@@ -4,52 +4,48 @@ package io.meridian.store.read;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.entity.PeerId;
-import io.meridian.store.common.ReplicaCounters;
+import io.meridian.engine.FeatureLevels;
+import io.meridian.proto.IndexResponse;
+import io.meridian.proto.LeaderIndexRequest;
 import io.meridian.store.identity.ClusterIdentity;
 import io.meridian.store.propose.Batcher;
-import io.meridian.store.raft.ApplyProgress;
-import io.meridian.store.raft.Freshness;
 import io.meridian.store.raft.RaftMember;
+import io.meridian.store.read.ReadIndexes.Indexes;
+import io.meridian.store.read.ReadIndexes.Read;
+import io.meridian.store.transport.IndexCalls;
 import io.meridian.store.transport.PeerTransport;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Confirms reads through Raft. A leader asks as few voters as it needs, falling back to all; other replicas ask their
- * leader.
+ * Finds the leader's read index (Raft dissertation §6.4). A leader asks as few voters as it needs, falling back to all.
+ * Other replicas ask their leader, and with three voters that is the only round trip: the asking voter's term completes
+ * the leader's majority. Thread-safe.
  */
-public final class ReadQuorum implements ReadIndexes.Raft {
+final class ReadQuorum implements ReadIndexes.Quorum {
     // Far longer than a round trip within a region. After it, JRaft asks all voters.
     private static final long TERM_MILLIS_MAX = 50;
+    private static final byte[] NO_CONTEXT = new byte[0];
 
-    private final ApplyProgress progress;
-    private final ReplicaCounters counters;
+    private final ReadParts parts;
     private final RaftMember raft;
-    private final PeerTransport transport;
     private final Batcher batcher;
-    private final Freshness freshness;
-    private final long deadlineMillis;
+    private final PeerTransport transport;
+    private final Supplier<Optional<String>> leader;
     private volatile @Nullable CachedQuorum cached;
 
     /** The term quorum for the voters of a term in which this replica led. */
     private record CachedQuorum(long term, List<PeerId> voters, TermQuorum<PeerId> terms) {}
 
-    /** @param deadlineMillis see {@code StoreTuning.readDeadlineMillis} */
-    public ReadQuorum(
-            ApplyProgress progress,
-            ReplicaCounters counters,
-            RaftMember raft,
-            PeerTransport transport,
-            Batcher batcher,
-            Freshness freshness,
-            long deadlineMillis) {
-        this.progress = progress;
-        this.counters = counters;
-        this.raft = raft;
-        this.transport = transport;
-        this.batcher = batcher;
-        this.freshness = freshness;
-        this.deadlineMillis = deadlineMillis;
+    ReadQuorum(ReadParts parts, Supplier<Optional<String>> leader) {
+        this.parts = parts;
+        this.raft = parts.raft();
+        this.batcher = parts.batcher();
+        this.transport = parts.context().transport();
+        this.leader = leader;
     }
 
     /** The term quorum for the current voters; null if they are changing, or if Raft cannot provide them now. */
@@ -75,74 +71,190 @@ public final class ReadQuorum implements ReadIndexes.Raft {
     }
 
     @Override
-    public void readIndex(byte[] context, ReadIndexClosure closure) {
+    public void start(Read completion) {
+        parts.counters().readIndexes.increment();
+        Read read = new Refreshing(completion);
         long term = batcher.term();
+        String refusal = refusal();
+        if (refusal != null) {
+            read.failed(refusal);
+        } else if (term >= 0) {
+            confirm(term, read);
+        } else if (!raft.isStarted()) {
+            read.failed("the replica has not joined its group yet");
+        } else if (parts.state().groupLevel() >= FeatureLevels.LEVEL_5) {
+            askLeader(read);
+        } else if (raft.get().isLeader(false)) {
+            read.failed("the new leader is still establishing the group time");
+        } else {
+            askRaft(read);
+        }
+    }
+
+    private @Nullable String refusal() {
         if (transport.self().clusterIdentity().isDisputed()) {
-            closure.run(new Status(-1, ClusterIdentity.DISPUTED), ReadIndexClosure.INVALID_LOG_INDEX, context);
+            return ClusterIdentity.DISPUTED;
+        }
+        // A consumer would find its offset out of range, and reset it, instead of detecting the truncation.
+        return batcher.isStartingEpoch() ? "the new leader has yet to record the failover" : null;
+    }
+
+    private void confirm(long term, Read read) {
+        TermQuorum<PeerId> terms = termsOf(term);
+        if (terms == null || terms.isAlone() || raft.configuration().hasRemoteVoters()) {
+            // JRaft asks all voters, so that the nearest regions decide.
+            askRaft(read);
             return;
         }
-        if (!batcher.isLeading() && !raft.isStarted()) {
-            closure.run(
-                    new Status(-1, "the replica has not joined its group yet"),
-                    ReadIndexClosure.INVALID_LOG_INDEX,
-                    context);
-            return;
-        }
-        if (!batcher.isLeading() && raft.get().isLeader(false)) {
-            closure.run(
-                    new Status(-1, "the new leader is still establishing the group time"),
-                    ReadIndexClosure.INVALID_LOG_INDEX,
-                    context);
-            return;
-        }
-        if (batcher.isStartingEpoch()) {
-            // A consumer would find its offset out of range, and reset it, instead of detecting the truncation.
-            closure.run(
-                    new Status(-1, "the new leader has yet to record the failover"),
-                    ReadIndexClosure.INVALID_LOG_INDEX,
-                    context);
-            return;
-        }
-        TermQuorum<PeerId> now = term < 0 ? null : termsOf(term);
-        if (now == null || now.isAlone() || raft.configuration().hasRemoteVoters()) {
-            // JRaft asks this replica's leader, or as the leader all voters, so that the nearest regions decide.
-            raft.get().readIndex(context, closure);
-            return;
-        }
-        // The index is read before any voter is asked. It covers everything that a client can have seen: what this
-        // leader has acknowledged or sent to other replicas as committed, and what earlier leaders committed.
-        long committed = Math.max(progress.appliedIndex(), transport.highestSentCommit(raft.raftName()));
-        now.confirm(term, confirmed -> {
-            if (confirmed) {
-                var _ = progress.whenApplied(
-                        committed,
-                        deadlineMillis,
-                        isApplied -> closure.run(isApplied ? Status.OK() : notApplied(), committed, context));
+        Indexes indexes = ownIndexes();
+        terms.confirm(term, isConfirmed -> {
+            if (isConfirmed) {
+                read.confirmed(indexes);
             } else {
-                askAll(context, closure);
+                parts.counters().fullReadIndexes.increment();
+                askRaft(read);
             }
         });
     }
 
-    private static Status notApplied() {
-        return new Status(-1, "committed entries were not applied within the deadline");
+    /**
+     * A leader has applied what it and earlier leaders have acknowledged. Other replicas may also show what it has sent
+     * them as committed.
+     */
+    private Indexes ownIndexes() {
+        long acknowledged = parts.state().appliedIndex();
+        long committed = Math.max(parts.progress().appliedIndex(), transport.highestSentCommit(raft.raftName()));
+        return new Indexes(acknowledged, committed, "");
     }
 
-    private void askAll(byte[] context, ReadIndexClosure closure) {
-        counters.fullReadIndexes.increment();
+    /** JRaft completes the read only once its index is applied here. */
+    private void askRaft(Read read) {
+        // No JRaft timer, since each would stay on the timer wheel for two seconds. The store's tick times out rounds.
+        ReadIndexClosure closure = new ReadIndexClosure(-1) {
+            @Override
+            public void run(Status status, long index, byte[] context) {
+                // The index may be that of one of JRaft's own entries, which reaches no applier.
+                long applied = Math.min(index, parts.state().appliedIndex());
+                if (!status.isOk()) {
+                    read.failed(status.getErrorMsg());
+                } else if (parts.state().failure() != null || parts.state().isLoading()) {
+                    read.failed("the replica does not apply its log");
+                } else {
+                    read.confirmed(new Indexes(applied, applied, ""));
+                }
+            }
+        };
         try {
-            raft.get().readIndex(context, closure);
+            raft.get().readIndex(NO_CONTEXT, closure);
         } catch (IllegalStateException shutDown) {
-            closure.run(new Status(-1, "the replica is closed"), ReadIndexClosure.INVALID_LOG_INDEX, context);
+            read.failed("the replica is closed");
         }
     }
 
-    @Override
-    public void confirmed(long sinceNanos) {
-        if (batcher.isLeading()) {
-            freshness.confirmedAt(sinceNanos);
+    private void askLeader(Read read) {
+        String node = leader.get().orElse("");
+        if (node.isEmpty() || node.equals(parts.context().node())) {
+            read.failed("no leader is known");
+            return;
+        }
+        LeaderIndexRequest request = LeaderIndexRequest.newBuilder()
+                .setGroup(raft.raftName())
+                .setEpoch(parts.folder().epoch())
+                .setIncarnation(parts.state().incarnation())
+                .setDirectoryId(parts.folder().directoryId())
+                .setTerm(raft.storage().term())
+                .build();
+        transport.indexCalls().ask(node, request, parts.context().tuning().electionTimeoutMillis(), answer -> {
+            if (answer.getRefusal().isEmpty()) {
+                read.confirmed(new Indexes(answer.getAppliedIndex(), answer.getCommittedIndex(), ""));
+            } else {
+                read.failed(answer.getRefusal());
+            }
+        });
+    }
+
+    /** Whether the leader is known to be in another region. */
+    boolean isLeaderRemote() {
+        return leader.get().filter(transport.regions()::isRemote).isPresent();
+    }
+
+    /** Whether this replica leads and is the only voter, so that no other can have been elected. */
+    boolean leadsAlone() {
+        long term = batcher.term();
+        TermQuorum<PeerId> terms = term < 0 ? null : termsOf(term);
+        return terms != null && terms.isAlone() && refusal() == null;
+    }
+
+    /**
+     * Answers another replica as its leader.
+     *
+     * @param rounds confirms the leadership if the asking replica does not
+     */
+    void answer(String node, LeaderIndexRequest request, ReadIndexes rounds, Consumer<IndexResponse> reply) {
+        long term = batcher.term();
+        if (term < 0) {
+            reply.accept(IndexCalls.refusal("not the leader"));
+            return;
+        }
+        Read read = new Read() {
+            @Override
+            public void confirmed(Indexes indexes) {
+                // Its reads wait for these entries, so it must not wait for the next append to learn of their commit.
+                // An index that a later leader has supplied says nothing about the entries of this term.
+                if (batcher.term() == term) {
+                    raft.spareVoters().reads(node);
+                    transport.pushCommitTo(node, raft.raftName(), term, indexes.committed());
+                }
+                reply.accept(IndexResponse.newBuilder()
+                        .setAppliedIndex(indexes.acknowledged())
+                        .setCommittedIndex(indexes.committed())
+                        .build());
+            }
+
+            @Override
+            public void failed(String reason) {
+                reply.accept(IndexCalls.refusal(reason));
+            }
+        };
+        TermQuorum<PeerId> terms = termsOf(term);
+        Indexes indexes = ownIndexes();
+        // The asking voter was in this term after its reads began, and this one still is.
+        boolean isConfirmed = terms != null
+                && terms.isMajorityWith(PeerTransport.peerId(node, request.getDirectoryId()))
+                && request.getTerm() == term
+                && raft.storage().term() == term;
+        if (isConfirmed && refusal() == null) {
+            read.confirmed(indexes);
         } else {
-            freshness.freshAt(sinceNanos);
+            rounds.add(read);
+        }
+    }
+
+    /** Passes a round's result on, and records what it shows about this replica's staleness. */
+    private final class Refreshing implements Read {
+        private final Read read;
+        private final long startedNanos = parts.context().clock().nanos();
+
+        Refreshing(Read read) {
+            this.read = read;
+        }
+
+        @Override
+        public void confirmed(Indexes indexes) {
+            long deadlineMillis = parts.context().tuning().readDeadlineMillis();
+            var _ = parts.progress().whenApplied(indexes.committed(), deadlineMillis, isApplied -> {
+                if (isApplied && batcher.isLeading()) {
+                    parts.freshness().confirmedAt(startedNanos);
+                } else if (isApplied) {
+                    parts.freshness().freshAt(startedNanos);
+                }
+            });
+            read.confirmed(indexes);
+        }
+
+        @Override
+        public void failed(String reason) {
+            read.failed(reason);
         }
     }
 }

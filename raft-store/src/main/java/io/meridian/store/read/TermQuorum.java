@@ -48,6 +48,11 @@ final class TermQuorum<V> {
         return others.isEmpty();
     }
 
+    /** Whether this replica and one other voter are a majority. */
+    boolean isMajorityWith(V voter) {
+        return needed == 1 && others.contains(voter);
+    }
+
     /**
      * Reports once, on any thread, whether a majority was in the term at some point after this call; false if that is
      * unknown.

@@ -28,6 +28,7 @@ import io.meridian.engine.keyspace.NumberedView;
 import io.meridian.engine.keyspace.Residency;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.notify.Effects.Name;
+import io.meridian.engine.part.RegionQuorum;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.query.ReadContext;
 import io.meridian.engine.script.ScriptBudget;
@@ -97,6 +98,7 @@ public final class AppliedState implements LockedState {
     private volatile Map<Integer, AclUsers> users = Map.of();
     private volatile RemovalCounts removalCounts = RemovalCounts.NONE;
     private volatile Map<Integer, KeyOwnership> ownerships = Map.of();
+    private volatile Map<String, RegionQuorum> regionQuorums = Map.of();
     private volatile int groupLevel = FeatureLevels.BASE;
     private volatile @Nullable String failure;
     // True after the old state is released and until the new one is loaded. Written under the exclusive lock.
@@ -198,6 +200,11 @@ public final class AppliedState implements LockedState {
 
     public Map<Integer, KeyOwnership> ownerships() {
         return ownerships;
+    }
+
+    /** The regions' quorums by region name, as of the applied index or later. */
+    public Map<String, RegionQuorum> regionQuorums() {
+        return regionQuorums;
     }
 
     /** The group's feature level, as of the last entry applied here. */
@@ -540,6 +547,7 @@ public final class AppliedState implements LockedState {
         agreedClock.record(index, state.aheadMillis());
         users = state.users();
         ownerships = state.ownerships(); // before the index, so that whoever sees that also sees the moves up to it
+        regionQuorums = state.regionQuorums(); // likewise
         lastMillis = state.epochMillis();
         incarnation = state.incarnation(); // also before the index
         appliedIndex = index;

@@ -110,6 +110,14 @@ final class CommitPusher {
         return pushed;
     }
 
+    void push(String node, String name, long term, long committedIndex) {
+        Group group = groups.get(name);
+        Tail tail = group == null ? null : group.tails.get(node);
+        if (group != null && tail != null && pushTo(node, tail, group, new Commit(term, committedIndex))) {
+            counters.commitPushes.increment();
+        }
+    }
+
     private boolean pushTo(String node, Tail tail, Group group, Commit commit) {
         AppendEntriesRequest request;
         synchronized (tail) {

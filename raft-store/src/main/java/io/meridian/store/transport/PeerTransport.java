@@ -78,6 +78,7 @@ public final class PeerTransport implements AutoCloseable {
     private final CommitPusher pusher;
     private final PeerRegions regions;
     private final RelayReceiver relayReceiver;
+    private final IndexCalls indexCalls = new IndexCalls(this);
     private final Map<String, LearnerRoute> routes = new ConcurrentHashMap<>();
     private final Map<String, Map<TrafficClass, PeerLink>> links = new ConcurrentHashMap<>();
     private final Map<StreamKey, InboundStream> inbound = new ConcurrentHashMap<>();
@@ -194,6 +195,15 @@ public final class PeerTransport implements AutoCloseable {
      */
     public int pushCommit(String group, long term, long committedIndex) {
         return pusher.push(group, term, committedIndex);
+    }
+
+    /** Like {@link #pushCommit}, for one node, and an index that is applied here or was sent to any replica. */
+    public void pushCommitTo(String node, String group, long term, long committedIndex) {
+        pusher.push(node, group, term, committedIndex);
+    }
+
+    public IndexCalls indexCalls() {
+        return indexCalls;
     }
 
     /**
@@ -473,7 +483,7 @@ public final class PeerTransport implements AutoCloseable {
                         request.call(), TermResponse.newBuilder().setTerm(now).build());
             } else if (request.message() instanceof RelayBatch relayBatch) {
                 relayReceiver.accept(stream, request.call(), relayBatch);
-            } else {
+            } else if (!indexCalls.tryAnswer(stream, request.call(), request.message())) {
                 rpcServer.dispatch(stream, request);
             }
         }

@@ -29,6 +29,9 @@ public final class SpareVoters {
     /** Slower streams are not paced: no entries would be merged, and a slow disk would lose a tenth of its rate. */
     static final long WINDOW_NANOS_MAX = WINDOW_ENTRIES * INTERVAL_NANOS / 2;
 
+    /** A voter is not paced for this long after it has asked for a read index. */
+    static final long READING_NANOS = 100_000_000;
+
     private final LongSupplier nanoTime;
     // By node.
     private final Map<String, Voter> voters = new ConcurrentHashMap<>();
@@ -42,6 +45,11 @@ public final class SpareVoters {
         private final List<Runnable> held = new ArrayList<>();
         private volatile boolean isSpare;
         private volatile long sentNanos;
+        private volatile long readingUntilNanos;
+
+        Voter(long nowNanos) {
+            readingUntilNanos = nowNanos;
+        }
 
         void release() {
             List<Runnable> due;
@@ -74,7 +82,16 @@ public final class SpareVoters {
 
     /** Records that entries were sent to a voter. */
     void sent(String node) {
-        voters.computeIfAbsent(node, _ -> new Voter()).sentNanos = nanoTime.getAsLong();
+        voterOn(node).sentNanos = nanoTime.getAsLong();
+    }
+
+    /** Records that a voter has asked for a read index. Its reads wait for the entries, so they are not held back. */
+    public void reads(String node) {
+        voterOn(node).readingUntilNanos = nanoTime.getAsLong() + READING_NANOS;
+    }
+
+    private Voter voterOn(String node) {
+        return voters.computeIfAbsent(node, _ -> new Voter(nanoTime.getAsLong()));
     }
 
     /**
@@ -84,7 +101,7 @@ public final class SpareVoters {
      * @param link the calling thread, which may block
      */
     void replied(String node, boolean isNeeded, Runnable replicator, ScheduledExecutorService link) {
-        Voter voter = voters.computeIfAbsent(node, _ -> new Voter());
+        Voter voter = voterOn(node);
         voter.isSpare = !isNeeded;
         if (!hold(voter, replicator, link)) {
             // The replicator takes replies in order.
@@ -105,8 +122,9 @@ public final class SpareVoters {
         if (!voter.isSpare || !isPacing) {
             return false;
         }
-        long leftNanos = voter.sentNanos + INTERVAL_NANOS - nanoTime.getAsLong();
-        if (leftNanos <= 0) {
+        long now = nanoTime.getAsLong();
+        long leftNanos = voter.sentNanos + INTERVAL_NANOS - now;
+        if (leftNanos <= 0 || now - voter.readingUntilNanos < 0) {
             return false;
         }
         synchronized (voter) {

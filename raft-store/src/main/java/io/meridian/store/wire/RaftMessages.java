@@ -2,6 +2,9 @@
 package io.meridian.store.wire;
 
 import static io.meridian.proto.RaftMessageKind.*;
+import static io.meridian.proto.RaftMessageKind.INDEX_RESPONSE;
+import static io.meridian.proto.RaftMessageKind.LEADER_INDEX_REQUEST;
+import static io.meridian.proto.RaftMessageKind.PROGRESS_REQUEST;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.google.protobuf.ByteString;
@@ -9,6 +12,9 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.meridian.proto.Compressed;
+import io.meridian.proto.IndexResponse;
+import io.meridian.proto.LeaderIndexRequest;
+import io.meridian.proto.ProgressRequest;
 import io.meridian.proto.RaftMessageKind;
 import io.meridian.proto.RelayBatch;
 import io.meridian.proto.RelayReceipt;
@@ -88,6 +94,9 @@ public final class RaftMessages {
         table.put(COMPRESSED, Compressed.getDefaultInstance());
         table.put(RELAY_BATCH, RelayBatch.getDefaultInstance());
         table.put(RELAY_RECEIPT, RelayReceipt.getDefaultInstance());
+        table.put(LEADER_INDEX_REQUEST, LeaderIndexRequest.getDefaultInstance());
+        table.put(PROGRESS_REQUEST, ProgressRequest.getDefaultInstance());
+        table.put(INDEX_RESPONSE, IndexResponse.getDefaultInstance());
         return table;
     }
 

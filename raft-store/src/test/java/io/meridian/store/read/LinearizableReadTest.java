@@ -62,7 +62,7 @@ final class LinearizableReadTest {
                         },
                         Long.MAX_VALUE / 2 + System.nanoTime(),
                         NodeClock.ofSystem())
-                .confirmed();
+                .confirmed(new ReadIndexes.Indexes(1, 1, ""));
     }
 
     /** So many keys expire that every attempt meets one, unless it runs as of an entry's time. */
@@ -81,6 +81,11 @@ final class LinearizableReadTest {
             attempts++;
             // Another key has expired meanwhile.
             return new Attempt(Reply.NIL, new ReadPosition(1, 7, true, 0), sinceMillis == 0, 7, 5);
+        }
+
+        @Override
+        public void whenApplied(long index, Consumer<Boolean> action) {
+            action.accept(true);
         }
 
         @Override

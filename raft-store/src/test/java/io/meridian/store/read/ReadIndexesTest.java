@@ -3,9 +3,6 @@ package io.meridian.store.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.closure.ReadIndexClosure;
-import io.meridian.store.common.ReplicaCounters;
 import io.meridian.time.NodeClock;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,11 +10,10 @@ import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
 final class ReadIndexesTest {
-    private final List<ReadIndexClosure> rounds = new ArrayList<>();
+    private final List<ReadIndexes.Read> rounds = new ArrayList<>();
     private final List<Runnable> loop = new ArrayList<>();
     private final List<String> results = new ArrayList<>();
-    private final ReadIndexes reads =
-            new ReadIndexes(new HeldRounds(), new ReplicaCounters(), 1_000, NodeClock.ofSystem());
+    private final ReadIndexes reads = new ReadIndexes(rounds::add, 1_000, NodeClock.ofSystem());
 
     @Test
     void theReadsOfOneLoopIterationShareARoundAndALaterReadDoesNot() {
@@ -48,13 +44,13 @@ final class ReadIndexesTest {
     }
 
     private void confirm(int round) {
-        rounds.get(round).run(Status.OK(), 1, new byte[0]);
+        rounds.get(round).confirmed(new ReadIndexes.Indexes(1, 1, ""));
     }
 
     private ReadIndexes.Read read(String name) {
         return new ReadIndexes.Read() {
             @Override
-            public void confirmed() {
+            public void confirmed(ReadIndexes.Indexes indexes) {
                 results.add(name);
             }
 
@@ -63,15 +59,5 @@ final class ReadIndexesTest {
                 results.add(reason);
             }
         };
-    }
-
-    private final class HeldRounds implements ReadIndexes.Raft {
-        @Override
-        public void readIndex(byte[] context, ReadIndexClosure closure) {
-            rounds.add(closure);
-        }
-
-        @Override
-        public void confirmed(long sinceNanos) {}
     }
 }

@@ -70,6 +70,7 @@ final class ServingHealth {
 
         health.addReadinessCheck("sleep", store.sleep()::stallReason);
         health.addReadinessCheck("segments", store.segments()::stallReason);
+        health.addReadinessCheck("regional quorums", router::missingQuorum);
         health.addReadinessCheck("providers", () -> router.missingUpstream(hasWaitedForOtherRegions()));
         replicas.listen(new NodeReplicas.Listener() {
             @Override

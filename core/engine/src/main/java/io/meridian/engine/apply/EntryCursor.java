@@ -16,6 +16,7 @@ import io.meridian.engine.entry.ReplyCodec;
 import io.meridian.engine.entry.Section;
 import io.meridian.engine.keyspace.KeyPrefetcher;
 import io.meridian.engine.keyspace.NumberedView;
+import io.meridian.engine.part.RegionQuorum;
 import io.meridian.engine.script.ScriptBudget;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -145,6 +146,11 @@ public final class EntryCursor {
                     }
                     case Section.Metadata metadata -> {
                         state.storeMetadata(metadata);
+                        yield NONE;
+                    }
+                    case Section.QuorumChange change -> {
+                        RegionQuorum quorum = new RegionQuorum(index, change.members(), change.isClosing());
+                        state.keys().core().regionQuorums().replace(change.region(), change.expectedVersion(), quorum);
                         yield NONE;
                     }
                     case Section.Budget budget -> {

@@ -32,6 +32,7 @@ import io.meridian.engine.lock.ReaderGate;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.part.Parts;
+import io.meridian.engine.part.RegionQuorum;
 import io.meridian.engine.part.TablePart;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.Layout;
@@ -115,6 +116,7 @@ public final class GroupState {
      */
     public void resetForRestore() {
         keys.core().metadata().replace(MetadataDocument.NONE);
+        keys.core().regionQuorums().clear();
         // A second call must not roll back an ownership that was contested after the first.
         if (incarnation != 0) {
             keys.context().ownerships().rollBackMoves();
@@ -532,6 +534,11 @@ public final class GroupState {
             keys.core().users().startTerms(keys.wallSecond(epochMillis));
         }
         keys.featureLevel(Math.max(featureLevel(), to));
+    }
+
+    /** The regions' quorums by region name. The map is immutable. */
+    public Map<String, RegionQuorum> regionQuorums() {
+        return keys.core().regionQuorums().byRegion();
     }
 
     void storeMetadata(Section.Metadata section) {

@@ -7,6 +7,7 @@ import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.NewerVersionException;
 import io.meridian.engine.cold.ValueVersion;
 import io.meridian.engine.keyspace.GroupKeys;
+import io.meridian.engine.part.RegionQuorum;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -108,6 +109,9 @@ public record EntryReader(long epochMillis, long seed, List<Section> sections) {
             case EntryWriter.SCRIPT_LIMIT -> new Section.ScriptLimit(database(in), in.varint(), in.u8() == 1);
             case EntryWriter.HIDDEN_LIMIT -> new Section.HiddenLimit(database(in), in.varint());
             case EntryWriter.HEAP_LIMIT -> new Section.HeapLimit(in.varint());
+            case EntryWriter.QUORUM_CHANGE ->
+                new Section.QuorumChange(
+                        in.bytes().toString(), in.varint(), RegionQuorum.readMembers(in), in.u8() == 1);
             case EntryWriter.LOAD_LIMIT -> new Section.LoadLimit(database(in), in.varint());
             case EntryWriter.OVERDRAFT_LIMIT -> new Section.OverdraftLimit(database(in), in.varint());
             case EntryWriter.MEMORY_CEILING -> new Section.MemoryCeiling(database(in), in.varint());

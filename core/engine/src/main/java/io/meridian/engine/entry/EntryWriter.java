@@ -4,6 +4,7 @@ package io.meridian.engine.entry;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.command.CommandTable;
+import io.meridian.engine.part.RegionQuorum;
 import java.util.function.IntPredicate;
 import java.util.zip.CRC32C;
 
@@ -37,6 +38,9 @@ import java.util.zip.CRC32C;
  *         | 23 database:varint bytes:varint                         the size above which a database is overdrawn
  *         | 24 bytes:varint                                         the same for all databases together
  *         | 25 database:varint bytes:varint                         the limit of the values that an item uses
+ *         | 26 bytes:varint                                         the limit of the heap that the entry holds
+ *         | 27 region:bytes expectedVersion:varint count:varint
+ *              member:bytes* closing:u8                             a region's quorum
  *         | 40 item:varint value lost:u8                            a value is unreadable in this entry
  *         | 41 count:varint value*                                  values are lost
  *         | 127 full:u8                                             the entry was migrated, see LegacyEntries
@@ -71,6 +75,7 @@ public final class EntryWriter {
     static final int ALL_MEMORY_CEILING = 24;
     static final int LOAD_LIMIT = 25;
     static final int HEAP_LIMIT = 26;
+    static final int QUORUM_CHANGE = 27;
     static final int UNREADABLE = 40;
     static final int LOSE_VALUES = 41;
 
@@ -188,6 +193,13 @@ public final class EntryWriter {
             case Section.HeapLimit limit -> {
                 out.u8(HEAP_LIMIT);
                 out.varint(limit.bytes());
+            }
+            case Section.QuorumChange change -> {
+                out.u8(QUORUM_CHANGE);
+                out.bytes(Bytes.of(change.region()));
+                out.varint(change.expectedVersion());
+                RegionQuorum.writeMembers(change.members(), out);
+                out.u8(change.isClosing() ? 1 : 0);
             }
             case Section.LoadLimit limit -> {
                 out.u8(LOAD_LIMIT);

@@ -3,6 +3,7 @@ package io.meridian.engine.entry;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.cold.ValueVersion;
+import io.meridian.engine.part.RegionQuorum;
 import java.util.List;
 
 /** A part of a log entry that is applied as one step. */
@@ -176,6 +177,19 @@ public sealed interface Section {
      * @param number see {@link Replica#epoch}
      */
     record Epoch(long number) implements Section {}
+
+    /**
+     * Opens, begins to close or removes a {@link RegionQuorum}. Needs feature level 5.
+     *
+     * @param expectedVersion the version of the quorum that it replaces; 0 for none. If that is wrong, it is ignored
+     * @param members empty to remove the quorum
+     */
+    record QuorumChange(String region, long expectedVersion, List<String> members, boolean isClosing)
+            implements Section {
+        public QuorumChange {
+            members = List.copyOf(members);
+        }
+    }
 
     /** Stores a version of the cluster metadata; ignored unless it is newer than the current one. */
     record Metadata(long version, Bytes bytes) implements Section {}

@@ -64,6 +64,9 @@ public interface KeyspaceView {
      */
     boolean sawUnconfirmedExpiry();
 
+    /** Lets only log entries confirm an expiry, however long ago it was by this node's clock. Call it first. */
+    void settleByEntriesOnly();
+
     /**
      * How far group time, in which expiries are stored, is ahead of the agreed wall clock that clients use; usually 0.
      */

@@ -68,6 +68,8 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     private final int number;
     private long nowMillis;
     private long settledMillis;
+    // The part of settledMillis that depends on no clock.
+    private final long confirmedMillis;
     private long seed;
     // The lazy sources of the time and the seed; each is null once its value is known.
     private @Nullable ReadContext timeFrom;
@@ -102,6 +104,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
         this.number = number;
         this.nowMillis = nowMillis;
         this.settledMillis = settledMillis;
+        this.confirmedMillis = settledMillis;
         this.seed = seed;
         this.root = this;
     }
@@ -119,6 +122,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
         this.number = GroupKeys.checked(number);
         this.nowMillis = sibling.nowMillis();
         this.settledMillis = sibling.settledMillis;
+        this.confirmedMillis = sibling.confirmedMillis;
         this.root = sibling.root;
         this.seed = EntryContext.mix(sibling.seed() + ++root.siblings);
     }
@@ -173,6 +177,12 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
             root.sawUnconfirmedExpiry = true;
         }
         return true;
+    }
+
+    @Override
+    public void settleByEntriesOnly() {
+        var _ = nowMillis();
+        settledMillis = confirmedMillis;
     }
 
     @Override

@@ -18,7 +18,8 @@ public record CoreParts(
         MetadataPart metadata,
         ImportsPart imports,
         SubscriberTable subscribers,
-        RecordTable records) {
+        RecordTable records,
+        RegionQuorumsPart regionQuorums) {
 
     public static CoreParts of(PartContext group) {
         return new CoreParts(
@@ -33,7 +34,8 @@ public record CoreParts(
                 new SubscriberTable(
                         group.memory()::add,
                         database -> group.limitsOf(database).subscriberBytes()),
-                new RecordTable(group.memory()));
+                new RecordTable(group.memory()),
+                new RegionQuorumsPart());
     }
 
     /**
@@ -54,7 +56,8 @@ public record CoreParts(
                 new SettingsPart(group.databases()),
                 group.restoreLocks(),
                 LocalPart.droppedIds(group.databases()),
-                group.leaderEpochs()));
+                group.leaderEpochs(),
+                regionQuorums));
         return new Parts(all);
     }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Passes a group with every registered part through the engine's mechanisms, and compares their bytes. */
 class EveryPartTest {
-    private final MovingGroup us = PartFormatsTest.filled(FeatureLevels.LEVEL_4);
+    private final MovingGroup us = PartFormatsTest.filled(FeatureLevels.LEVEL_5);
     private final MovingGroup eu =
             new MovingGroup("eu/0", GroupState.initialized(AllCommands.TABLE, 2, 2, FeatureLevels.LEVEL_4), 0);
     private final Layout split = us.move(Layout.first(us.name), "a:", eu, _ -> {});
@@ -91,7 +91,8 @@ class EveryPartTest {
         restored.resetForRestore();
 
         assertThat(changedIn(restored))
-                .isSubsetOf("cluster metadata", "key ownership", "subscriber counts", "leader epochs");
+                .isSubsetOf(
+                        "cluster metadata", "key ownership", "subscriber counts", "leader epochs", "regional quorums");
     }
 
     @Test

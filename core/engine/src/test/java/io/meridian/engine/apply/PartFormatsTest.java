@@ -101,6 +101,9 @@ class PartFormatsTest {
                 CREATED, RestoreCommands.lockLine(1, 0, group.name, Layout.first(group.name), Bytes.EMPTY)));
         group.apply(new Section.Metadata(1, Bytes.of("metadata")));
         group.apply(new Section.Epoch(1));
+        if (level >= FeatureLevels.LEVEL_5) {
+            group.apply(new Section.QuorumChange("eu", 0, List.of("eu-1", "eu-2"), false));
+        }
         return group;
     }
 

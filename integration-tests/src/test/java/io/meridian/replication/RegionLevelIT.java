@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meridian.cluster.Client;
+import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.ManagementClient;
+import io.meridian.cluster.Rest;
+import io.meridian.engine.FeatureLevels;
+import io.meridian.testkit.Await;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the level {@code region} with clients that change node for every request, as behind a balancer. */
+final class RegionLevelIT {
+    private static final String SETTINGS = "timeouts: {request: 3s}\n";
+    private static final ClusterPlan PLAN = new ClusterPlan(List.of("us", "eu"), 3, 20, SETTINGS);
+
+    @TempDir
+    private Path folder;
+
+    private static void awaitQuorum(LocalCluster cluster, String... members) {
+        Await.until(
+                "the quorum of eu is " + List.of(members),
+                () -> Stream.of(members)
+                        .allMatch(node -> cluster.replica(node, "us")
+                                .visibility()
+                                .members("eu")
+                                .equals(List.of(members))));
+    }
+
+    private static Client client(LocalCluster cluster, String node) {
+        Await.until("the group has level 5", () -> cluster.replica(node, "us").featureLevel() >= FeatureLevels.LEVEL_5);
+        return Client.open(node, cluster.resp(node), 2, "default+region", LocalCluster.token("us"));
+    }
+
+    private static String run(LocalCluster cluster, String node, String... lines) {
+        try (Client client = client(cluster, node)) {
+            return client.pipeline(List.of(lines)).getLast();
+        }
+    }
+
+    /** Writes at each node in turn, and reads at all others over both protocols. */
+    private static void assertReadsFollowWrites(LocalCluster cluster, List<String> nodes, int rounds) {
+        List<Client> clients = nodes.stream().map(node -> client(cluster, node)).toList();
+        List<Rest> rests = nodes.stream()
+                .map(node -> Rest.open(cluster.restUrl(node), LocalCluster.token("us")))
+                .toList();
+        try {
+            for (int i = 0; i < rounds; i++) {
+                String value = clients.get(i % nodes.size()).run("INCR n");
+                Client next = clients.get((i + 1) % nodes.size());
+                switch (i / nodes.size() % 4) {
+                    case 0 -> assertThat(next.run("GET n")).isEqualTo(value);
+                    case 1 ->
+                        assertThat(next.pipeline(List.of("MULTI", "GET n", "EXEC")))
+                                .last()
+                                .isEqualTo("[" + value + "]");
+                    case 2 ->
+                        assertThat(next.run("EVAL_RO \"return redis.call('GET', KEYS[1])\" 1 n"))
+                                .isEqualTo(value);
+                    default ->
+                        assertThat(rests.get((i + 1) % nodes.size())
+                                        .send("[\"GET\",\"n\"]", Map.of("Meridian-Consistency", "region"))
+                                        .body())
+                                .isEqualTo("{\"result\":\"" + value + "\"}");
+                }
+            }
+        } finally {
+            clients.forEach(Client::close);
+            rests.forEach(Rest::close);
+        }
+    }
+
+    @Test
+    void aReadSeesEveryWriteThatItsRegionHasAcknowledged() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(PLAN, folder)) {
+            // Also before the region has a quorum.
+            assertReadsFollowWrites(cluster, PLAN.nodesOf("eu"), 12);
+            awaitQuorum(cluster, "eu-1", "eu-2", "eu-3");
+            assertReadsFollowWrites(cluster, PLAN.nodesOf("us"), 300);
+            assertReadsFollowWrites(cluster, PLAN.nodesOf("eu"), 60);
+            assertThat(cluster.replica("us-1", "us").visibility().members("us")).isEmpty();
+
+            String value = run(cluster, "eu-1", "INCR n");
+            cluster.cut("us", "eu");
+            for (String node : PLAN.nodesOf("eu")) {
+                try (Client client = client(cluster, node)) {
+                    assertThat(client.run("GET n")).isEqualTo(value);
+                    assertThat(client.field("MERIDIAN LAST", "region")).isEqualTo("eu");
+                    assertThat(client.field("MERIDIAN LAST", "level")).isEqualTo("region");
+                }
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void theQuorumFollowsTheHealthyReplicas() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(PLAN, folder)) {
+            awaitQuorum(cluster, "eu-1", "eu-2", "eu-3");
+            cluster.kill("eu-3");
+            assertReadsFollowWrites(cluster, List.of("eu-1", "eu-2"), 20);
+            awaitQuorum(cluster, "eu-1", "eu-2");
+
+            // Without its majority, the read goes to the leader.
+            cluster.kill("eu-2");
+            String value = run(cluster, "eu-1", "INCR n");
+            assertThat(run(cluster, "eu-1", "GET n")).isEqualTo(value);
+            awaitQuorum(cluster, "eu-1");
+
+            cluster.start("eu-2");
+            cluster.start("eu-3");
+            cluster.awaitServing();
+            assertReadsFollowWrites(cluster, PLAN.nodesOf("eu"), 30);
+            awaitQuorum(cluster, "eu-1", "eu-2", "eu-3");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aWriteThatTheRegionCannotConfirmIsUnknownAndFailsTheProbe() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(PLAN, folder)) {
+            awaitQuorum(cluster, "eu-1", "eu-2", "eu-3");
+            cluster.kill("eu-2", "eu-3");
+
+            assertThat(run(cluster, "eu-1", "SET k v"))
+                    .startsWith("-UNKNOWN ")
+                    .contains("too few replicas in region eu");
+            assertThat(readiness(cluster)).contains("cannot acknowledge writes");
+            assertThat(run(cluster, "eu-1", "GET k")).isEqualTo("v");
+
+            // The probe recovers without another write.
+            cluster.start("eu-2");
+            Await.until("the node is ready", () -> !readiness(cluster).contains("cannot acknowledge writes"));
+            assertThat(run(cluster, "eu-1", "SET k w")).isEqualTo("OK");
+        }
+    }
+
+    private static String readiness(LocalCluster cluster) {
+        return new ManagementClient(cluster.adminUrl("eu-1"), Map.of())
+                .get("/readyz")
+                .toString();
+    }
+}

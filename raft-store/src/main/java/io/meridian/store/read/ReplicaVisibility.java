@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.store.read;
+
+import io.meridian.engine.FeatureLevels;
+import io.meridian.engine.entry.Visibility;
+import io.meridian.engine.part.RegionQuorum;
+import io.meridian.proto.IndexResponse;
+import io.meridian.proto.LeaderIndexRequest;
+import io.meridian.proto.ProgressRequest;
+import io.meridian.store.read.ReadIndexes.Indexes;
+import io.meridian.store.read.ReadIndexes.Read;
+import io.meridian.store.transport.IndexCalls;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** One replica's read indexes: chooses between the leader's and its region's, and answers other replicas. */
+public final class ReplicaVisibility implements Visibility, IndexCalls.Handler {
+    private static final IndexResponse OTHER_HISTORY = IndexCalls.refusal("it is in another epoch or incarnation");
+
+    private final ReadParts parts;
+    private final ReadQuorum leaderQuorum;
+    private final ReadIndexes leaderIndexes;
+    private final RegionRounds regionRounds;
+    private final ReadIndexes regionIndexes;
+    private final RegionQuorumKeeper keeper;
+
+    public ReplicaVisibility(ReadParts parts, Supplier<Optional<String>> leader, BooleanSupplier isServing) {
+        long deadlineMillis = parts.context().tuning().readDeadlineMillis();
+        this.parts = parts;
+        this.leaderQuorum = new ReadQuorum(parts, leader);
+        this.leaderIndexes =
+                new ReadIndexes(leaderQuorum, deadlineMillis, parts.context().clock());
+        this.regionRounds = new RegionRounds(parts, isServing);
+        this.regionIndexes =
+                new ReadIndexes(regionRounds, deadlineMillis, parts.context().clock());
+        this.keeper = new RegionQuorumKeeper(parts, regionRounds);
+    }
+
+    /** The rounds for the leader's read index. */
+    public ReadIndexes leaderIndexes() {
+        return leaderIndexes;
+    }
+
+    /** Starts to answer other nodes. */
+    public void open() {
+        parts.context().transport().indexCalls().register(parts.raft().raftName(), this);
+        regionRounds.registered();
+    }
+
+    /** Call it only once the replica no longer serves: other nodes then count it as having no replica. */
+    public void close() {
+        parts.context().transport().indexCalls().unregister(parts.raft().raftName(), this);
+    }
+
+    /** Call it on every tick of the store. */
+    public void tick() {
+        regionIndexes.timeOutOverdue();
+        keeper.tick();
+    }
+
+    /** Records that another node's replica serves reads, and applies entries promptly. */
+    public void onHealthy(String node) {
+        keeper.onHealthy(node);
+    }
+
+    /** The members of a region's quorum; empty if it has none, or while that is closing. */
+    public List<String> members(String region) {
+        RegionQuorum quorum = parts.state().regionQuorums().get(region);
+        return quorum == null || quorum.isClosing() ? List.of() : quorum.members();
+    }
+
+    @Override
+    public boolean findsReadIndexes() {
+        return parts.batcher().isLeading() || parts.state().groupLevel() >= FeatureLevels.LEVEL_5;
+    }
+
+    @Override
+    public void readIndex(boolean isLinearizable, Consumer<@Nullable ReadIndex> completion) {
+        long incarnation = parts.state().incarnation();
+        Read read = new Read() {
+            @Override
+            public void confirmed(Indexes indexes) {
+                long index = isLinearizable ? indexes.committed() : indexes.acknowledged();
+                completion.accept(new ReadIndex(incarnation, index, indexes.holder()));
+            }
+
+            @Override
+            public void failed(String reason) {
+                completion.accept(null);
+            }
+        };
+        if (!isLinearizable && regionRounds.openQuorum() != null) {
+            regionIndexes.add(read);
+        } else if (!findsReadIndexes()) {
+            completion.accept(null);
+        } else if (leaderQuorum.isLeaderRemote()) {
+            // Waiting for a running round would add up to a second WAN round trip.
+            leaderQuorum.start(read);
+        } else {
+            leaderIndexes.add(read);
+        }
+    }
+
+    @Override
+    public boolean hasAllRegionWrites() {
+        return leaderQuorum.leadsAlone() || regionRounds.isOnlyMember();
+    }
+
+    @Override
+    public boolean hasQuorum(String region) {
+        return parts.state().regionQuorums().containsKey(region);
+    }
+
+    @Override
+    public void whenVisibleIn(String region, long index, Consumer<Boolean> completion) {
+        regionRounds.whenVisibleIn(region, index, completion);
+    }
+
+    @Override
+    public void answer(String node, LeaderIndexRequest request, Consumer<IndexResponse> reply) {
+        if (isOf(request.getEpoch(), request.getIncarnation())) {
+            leaderQuorum.answer(node, request, leaderIndexes, reply);
+        } else {
+            reply.accept(OTHER_HISTORY);
+        }
+    }
+
+    @Override
+    public void answer(ProgressRequest request, Consumer<IndexResponse> reply) {
+        if (isOf(request.getEpoch(), request.getIncarnation())) {
+            regionRounds.answer(request, reply);
+        } else {
+            reply.accept(OTHER_HISTORY);
+        }
+    }
+
+    private boolean isOf(long epoch, long incarnation) {
+        return epoch == parts.folder().epoch() && incarnation == parts.state().incarnation();
+    }
+}
