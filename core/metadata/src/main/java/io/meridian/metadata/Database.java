@@ -15,6 +15,7 @@ import io.meridian.proto.UserRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A named keyspace with its own users and placement. It is either configured in the nodes' files, or managed at run
@@ -109,6 +110,11 @@ public record Database(
                 ifSet(limits.hasSleepAfterMillis(), Duration.ofMillis(limits.getSleepAfterMillis())),
                 ifSet(limits.hasColdValues(), limits.getColdValues()),
                 Optional.of(record));
+    }
+
+    /** Whether a default level is {@code eventual} or {@code session}, which {@code region} includes. */
+    public boolean hasDefaultBelowRegion() {
+        return Stream.of(resp, rest).anyMatch(level -> level.isEventual() || level.equals(Consistency.SESSION));
     }
 
     /** How often its tokens have been rotated. */

@@ -10,6 +10,7 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.FailureKind;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
 import io.meridian.engine.acl.AclUser;
 import io.meridian.engine.acl.AclUsers;
@@ -136,6 +137,10 @@ public final class Credentials {
         // right.
         if (opened.isPresent() && !refusal.isEmpty()) {
             throw new CommandException("ERR " + refusal);
+        }
+        if (level.filter(Consistency::isRegion).isPresent()) {
+            opened.flatMap(access -> users.of(access.databaseId()))
+                    .ifPresent(of -> of.requireLevel(FeatureLevels.LEVEL_5));
         }
         return opened;
     }

@@ -3,6 +3,7 @@ package io.meridian.router.acl;
 
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.CommandException;
 import io.meridian.engine.acl.AclUser;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.entry.GroupView;
@@ -16,6 +17,7 @@ import io.meridian.metadata.scram.ScramKeys;
 import io.meridian.proto.DatabaseView;
 import io.meridian.proto.KafkaCredentialRecord;
 import io.meridian.router.common.Access;
+import io.meridian.router.common.RouterErrors;
 import io.meridian.router.route.FeedWire;
 import io.meridian.router.route.RemoteReplica;
 import java.util.Arrays;
@@ -271,6 +273,15 @@ final class DatabaseUsers {
     long stalenessMillis() {
         GroupView from = followed;
         return from == null ? Long.MAX_VALUE : from.stalenessMillis();
+    }
+
+    /** Throws if the group is known to have a lower feature level. */
+    void requireLevel(int needed) {
+        GroupView from = followed;
+        if (from != null && from.hasState() && from.featureLevel() < needed) {
+            List<String> awaited = from instanceof Replica own ? own.nodesBelowLevel(needed) : List.of();
+            throw new CommandException(RouterErrors.belowLevel(from.group(), from.featureLevel(), needed, awaited));
+        }
     }
 
     /** Counts one second of the wait for the leader's users. */

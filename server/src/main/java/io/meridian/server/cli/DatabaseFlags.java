@@ -52,7 +52,9 @@ final class DatabaseFlags {
     @Option(
             names = "--consistency",
             paramLabel = "LEVEL",
-            description = "The default for reads over RESP and REST: eventual, session, bounded=MS or linearizable.")
+            description =
+                    "The default for reads over RESP and REST: eventual, session, region, bounded=MS or linearizable. "
+                            + "A new database has region.")
     private @Nullable String consistency;
 
     @Option(

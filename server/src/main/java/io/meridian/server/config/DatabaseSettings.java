@@ -46,12 +46,13 @@ final class DatabaseSettings {
             "databases.<database>.consistency.resp",
             SettingType.LEVEL,
             "session",
-            "The default read consistency for Redis clients.");
+            "The default read consistency for Redis clients. Set `region` for a new database, so that a read sees the "
+                    + "writes of all connections in its region.");
     static final Setting<Consistency> REST = TABLE.withDefault(
             "databases.<database>.consistency.rest",
             SettingType.LEVEL,
             "eventual",
-            "The default read consistency for HTTP requests without a session token.");
+            "The same for HTTP requests. A session token raises `eventual` to `session`.");
     static final Setting<Long> MAXMEMORY = TABLE.optional(
             "databases.<database>.maxmemory",
             LimitTypes.of(Limit.MEMORY_BYTES),

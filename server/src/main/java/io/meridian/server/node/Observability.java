@@ -4,6 +4,7 @@ package io.meridian.server.node;
 import io.meridian.control.doctor.ClockOffsetCheck;
 import io.meridian.control.doctor.Doctor;
 import io.meridian.control.doctor.FairShareCheck;
+import io.meridian.control.doctor.Finding;
 import io.meridian.control.doctor.LoadChecks;
 import io.meridian.control.doctor.MachineChecks;
 import io.meridian.control.doctor.QueueStatuses;
@@ -67,6 +68,10 @@ public record Observability(Audit audit, Optional<Tracer> tracer, Doctor doctor)
                 () -> TimeCheck.findings(
                         serving.router().quotas().timeBudgets(),
                         serving.router().catalog()));
+        doctor.check(
+                "regional quorums",
+                () -> serving.router().missingQuorum().map(Finding::ofMissingQuorum).stream()
+                        .toList());
         doctor.check("queues", () -> QueueStatuses.findings(store, catalog));
         doctor.check("segments", () -> SegmentCheck.findings(store, catalog));
         doctor.check("moves", serving.mover()::findings);

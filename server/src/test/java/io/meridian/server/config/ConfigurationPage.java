@@ -22,7 +22,7 @@ final class ConfigurationPage {
           default:
             id: 0
             home: us-east
-            consistency: {resp: session, rest: eventual}
+            consistency: {resp: region, rest: region}
             users:
               default: {token: "change-me-too"}
               reader: {token: "and-me", read-only: true, consistency: linearizable}

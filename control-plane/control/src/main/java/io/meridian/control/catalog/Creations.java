@@ -81,8 +81,8 @@ final class Creations {
             String requestId,
             Consumer<DatabaseRecord> beforeGroup,
             BiConsumer<DatabaseRecord, RecordBatch> alsoDo) {
-        DatabaseRecord draft = draftOf(wanted, requestId);
         groups.requireLevel(groups.metadataGroup());
+        DatabaseRecord draft = draftOf(wanted, requestId);
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             store.sync();
             Timeline timeline = store.timeline();
@@ -116,13 +116,15 @@ final class Creations {
                 .clearRelocation()
                 .clearTokenGeneration()
                 .clearUsers();
+        boolean hasRegionLevel = groups.supportsRegionLevel();
         if (draft.getRespConsistency().isEmpty()) {
-            draft.setRespConsistency(Consistency.SESSION.text());
+            draft.setRespConsistency((hasRegionLevel ? Consistency.REGION : Consistency.SESSION).text());
         }
         if (draft.getRestConsistency().isEmpty()) {
-            draft.setRestConsistency(Consistency.EVENTUAL.text());
+            draft.setRestConsistency((hasRegionLevel ? Consistency.REGION : Consistency.EVENTUAL).text());
         }
         RecordRules.check(draft.build());
+        RecordRules.checkLevels(draft.build(), groups);
         return draft.build();
     }
 

@@ -158,6 +158,11 @@ public final class ManagedDatabases {
         return database.record().map(DatabaseRecord::getUuid).orElseGet(() -> configured.uuidOf(database));
     }
 
+    /** Whether a database can have the level {@code region}, and has a weaker default. Does not block. */
+    public boolean shouldUseRegionLevel(DatabaseRecord record) {
+        return groups.supportsRegionLevel() && Database.of(record).hasDefaultBelowRegion();
+    }
+
     /** The tokens that this node can show again: those that were derived from its token key. Does not block. */
     public DatabaseTokens tokensOf(DatabaseRecord record) {
         return tokens.recover(record);
@@ -236,6 +241,9 @@ public final class ManagedDatabases {
                         "the read-only token's topics can be set from feature level 4: finish the upgrade");
             }
             RecordRules.checkUpdate(before, after);
+            if (!RecordRules.namesRegionLevel(before)) {
+                RecordRules.checkLevels(after, groups);
+            }
             return writeNext(batch, after.toBuilder());
         });
         // The change is in effect. If a group misses its copy, the reconciler sends it again.
@@ -468,6 +476,7 @@ public final class ManagedDatabases {
                 .setCreatedMillis(clock.wallMillis())
                 .build();
         RecordRules.check(record);
+        RecordRules.checkLevels(record, groups);
         List<String> serving = copies.servingGroups(record);
         serving.forEach(groups::requireLevel);
         // The metadata group may have lost an earlier adoption, and a rotation or deletion after it.

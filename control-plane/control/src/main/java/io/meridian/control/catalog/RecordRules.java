@@ -3,9 +3,11 @@ package io.meridian.control.catalog;
 
 import com.google.protobuf.ByteString;
 import io.meridian.control.common.ControlException.Kind;
+import io.meridian.control.common.GroupCalls;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Casing;
 import io.meridian.engine.database.DatabaseCopy;
+import io.meridian.metadata.Consistency;
 import io.meridian.metadata.Database;
 import io.meridian.metadata.Names;
 import io.meridian.metadata.Topology;
@@ -14,6 +16,7 @@ import io.meridian.metadata.limit.Limit;
 import io.meridian.proto.DatabaseRecord;
 import io.meridian.proto.LimitsRecord;
 import io.meridian.proto.PlacementRecord;
+import io.meridian.proto.UserRecord;
 import java.text.Normalizer;
 import java.util.HashSet;
 import java.util.List;
@@ -67,6 +70,21 @@ final class RecordRules {
         } catch (IllegalArgumentException invalid) {
             throw Kind.INVALID.error(String.valueOf(invalid.getMessage()));
         }
+    }
+
+    /** Throws if a record names the level {@code region}, which some node may be unable to parse. */
+    static void checkLevels(DatabaseRecord record, GroupCalls groups) {
+        if (namesRegionLevel(record) && !groups.supportsRegionLevel()) {
+            throw Kind.CONFLICT.error(
+                    "nothing was changed: the consistency level region needs feature level 5: see 'admin upgrade'");
+        }
+    }
+
+    static boolean namesRegionLevel(DatabaseRecord record) {
+        return Stream.concat(
+                        Stream.of(record.getRespConsistency(), record.getRestConsistency()),
+                        record.getUsersList().stream().map(UserRecord::getConsistency))
+                .anyMatch(Consistency.REGION.text()::equals);
     }
 
     static void checkText(String what, String text, int charsMax) {

@@ -145,6 +145,13 @@ public final class GroupCalls {
         return view.featureLevel() >= FeatureLevels.LEVEL_3;
     }
 
+    /** Whether all nodes understand the consistency level {@code region}. Does not block. */
+    public boolean supportsRegionLevel() {
+        return route(metadataGroup())
+                .filter(route -> route.view().featureLevel() >= FeatureLevels.LEVEL_5)
+                .isPresent();
+    }
+
     private ControlException belowLevel(String group) {
         GroupView view = route(group).map(GroupRoute::view).orElse(null);
         if (view == null || !view.hasState()) {

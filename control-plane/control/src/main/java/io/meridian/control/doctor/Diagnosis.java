@@ -5,9 +5,12 @@ import io.meridian.control.doctor.Finding.Severity;
 import io.meridian.control.operation.Operation;
 import io.meridian.control.operation.Outcome;
 import io.meridian.control.operation.Table;
+import io.meridian.engine.FeatureLevels;
+import io.meridian.metadata.Database;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.Region;
 import io.meridian.metadata.Topology;
+import io.meridian.metadata.UnknownName;
 import io.meridian.metadata.VoteBalancer;
 import io.meridian.proto.Change;
 import io.meridian.proto.Diagnostics;
@@ -62,6 +65,7 @@ final class Diagnosis {
         SharedStorageCheck.finding(diagnostics.reports()).ifPresent(all::add);
         SignInCheck.finding(diagnostics.reports()).ifPresent(all::add);
         all.addAll(new SurvivalCheck(diagnostics).findings());
+        ofDefaultLevels(diagnostics).ifPresent(all::add);
         VoteBalancer votes = new VoteBalancer(diagnostics.topology());
         for (Region region : diagnostics.topology().regions()) {
             if (!votes.areBalanced(region.id(), node -> diagnostics.reports().containsKey(node.name()))) {
@@ -80,6 +84,27 @@ final class Diagnosis {
         }
         all.sort(WORST_FIRST);
         return all;
+    }
+
+    /** One note for all databases, once they can have the level {@code region}. */
+    private static Optional<Finding> ofDefaultLevels(ClusterDiagnostics diagnostics) {
+        Group metadata = diagnostics.topology().metadataGroup();
+        boolean hasRegionLevel = diagnostics.nodes().stream()
+                .flatMap(node -> diagnostics.replica(node, metadata).stream())
+                .anyMatch(replica -> replica.getLevel() >= FeatureLevels.LEVEL_5);
+        List<Database> weak = diagnostics.databases().stream()
+                .filter(Database::hasDefaultBelowRegion)
+                .toList();
+        if (!hasRegionLevel || weak.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Finding(
+                Severity.NOTE,
+                "weak-consistency",
+                "by default, a read may miss a write that another node of its region has acknowledged, in: "
+                        + UnknownName.firstNames(weak),
+                "Unless this is intended, run 'meridian database update NAME --consistency region'. For a configured "
+                        + "database, set 'consistency: {resp: region, rest: region}' in the nodes' files."));
     }
 
     private static Finding ofMove(ClusterDiagnostics diagnostics, MoveRecord move) {

@@ -43,6 +43,16 @@ public record Finding(
                         + "cancel-move' cancels it once both of its groups have a leader.");
     }
 
+    /** The finding of a node that lacks its region's quorum for a group. */
+    public static Finding ofMissingQuorum(String why) {
+        return new Finding(
+                Severity.CRITICAL,
+                "no-region-quorum",
+                why,
+                "Its clients' writes are applied, but answered with UNKNOWN. See "
+                        + "docs/runbooks.md#a-node-that-cannot-acknowledge-writes.");
+    }
+
     public Finding onNode(String name) {
         return new Finding(severity, check, name, group, problem, remedy, key);
     }

@@ -6,9 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meridian.control.doctor.Finding.Severity;
 import io.meridian.control.operation.Operation;
 import io.meridian.control.operation.Outcome;
+import io.meridian.engine.FeatureLevels;
+import io.meridian.metadata.Consistency;
+import io.meridian.metadata.Database;
+import io.meridian.metadata.Placement;
+import io.meridian.metadata.RegionId;
+import io.meridian.metadata.limit.Quota;
 import io.meridian.proto.BackupStorage;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class DiagnosisTest {
@@ -27,6 +35,32 @@ final class DiagnosisTest {
 
             no problems found; 4 of 4 nodes responded
             """);
+    }
+
+    @Test
+    void oneNoteSuggestsTheLevelRegionFromFeatureLevel5() {
+        List<Database> databases = IntStream.range(0, 1_000)
+                .mapToObj(id -> new Database(
+                        "db" + id,
+                        id,
+                        new Placement(new RegionId("us")),
+                        Consistency.REGION,
+                        id == 0 ? Consistency.REGION : Consistency.EVENTUAL,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Quota.NONE,
+                        List.of()))
+                .toList();
+        assertThat(cluster.diagnostics(databases).findings())
+                .noneMatch(found -> found.check().equals("weak-consistency"));
+
+        cluster.all(node -> node.getReplicasBuilderList().forEach(replica -> replica.setLevel(FeatureLevels.LEVEL_5)));
+        Outcome outcome = Diagnosis.outcome(cluster.diagnostics(databases), new Operation.Request(Map.of()));
+
+        assertThat(outcome.state()).isEqualTo(Outcome.State.DONE);
+        assertThat(outcome.text())
+                .containsPattern("note +weak-consistency .* in: db1, db2, .* and 9[0-9]{2} more\n")
+                .hasSizeLessThan(2_000);
     }
 
     @Test

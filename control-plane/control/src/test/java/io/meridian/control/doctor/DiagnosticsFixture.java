@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.doctor;
 
+import io.meridian.metadata.Database;
 import io.meridian.metadata.HostPort;
 import io.meridian.metadata.NodeAddress;
 import io.meridian.metadata.NodeId;
@@ -91,8 +92,12 @@ final class DiagnosticsFixture {
     }
 
     ClusterDiagnostics diagnostics() {
+        return diagnostics(List.of());
+    }
+
+    ClusterDiagnostics diagnostics(List<Database> databases) {
         Map<String, Diagnostics> built = new TreeMap<>();
         reports.forEach((node, builder) -> built.put(node, builder.build()));
-        return new ClusterDiagnostics(topology, built, unresponsive);
+        return new ClusterDiagnostics(topology, built, unresponsive, databases);
     }
 }

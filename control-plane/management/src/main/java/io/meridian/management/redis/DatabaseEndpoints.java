@@ -82,7 +82,8 @@ public final class DatabaseEndpoints {
             @Doc("As in Redis; overrides 'eviction'.") @Nullable
             String evictionPolicy,
 
-            @Doc("The default levels of reads.") @Nullable DefaultConsistency consistency,
+            @Doc("The default levels of reads. A new database has region, from feature level 5.") @Nullable
+            DefaultConsistency consistency,
 
             @Doc("Gives it a Raft group of its own.") @Nullable
             Boolean dedicated,
@@ -135,7 +136,8 @@ public final class DatabaseEndpoints {
             @Doc("As in Redis; overrides 'eviction'.") @Nullable
             String evictionPolicy,
 
-            @Doc("The default levels of reads.") @Nullable DefaultConsistency consistency,
+            @Doc("The default levels of reads. A new database has region, from feature level 5.") @Nullable
+            DefaultConsistency consistency,
 
             @Doc("Gives it a Raft group of its own.") @Nullable
             Boolean dedicated,

@@ -209,6 +209,7 @@ public final class DatabaseViews {
                 DatabaseLimits.of(record.getLimits()),
                 policy.isEmpty() ? EvictionPolicy.NOEVICTION.configName() : policy,
                 new DefaultConsistency(record.getRespConsistency(), record.getRestConsistency()),
+                databases.shouldUseRegionLevel(record) ? Consistency.REGION.text() : null,
                 placement.getDedicated(),
                 Survival.of(placement.getSurvivesRegion()).word(),
                 states.isAsleep(record).orElse(null),

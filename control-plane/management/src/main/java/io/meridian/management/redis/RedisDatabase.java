@@ -109,6 +109,10 @@ public record RedisDatabase(
         DatabaseLimits limits,
         String evictionPolicy,
         DefaultConsistency consistency,
+
+        @Doc("'region' if a default level is eventual or session, and the cluster has feature level 5.") @Nullable
+        String suggestedConsistency,
+
         @Doc("Whether it has a Raft group of its own.") boolean dedicated,
 
         @Doc("The loss that it asks to survive: node or region. It holds once 'modifying_state' is empty.")

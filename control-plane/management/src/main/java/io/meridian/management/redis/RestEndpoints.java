@@ -79,7 +79,7 @@ public final class RestEndpoints {
                 .header("Upstash-Encoding", "'base64': the strings in a JSON response are base64.")
                 .header(
                         "Meridian-Consistency",
-                        "The level of the reads: eventual, session, bounded=MS or linearizable.")
+                        "The level of the reads: eventual, session, region, bounded=MS or linearizable.")
                 .header("Meridian-Db", "The numbered database, as with SELECT; 0 by default.")
                 .header("Upstash-Sync-Token", "From an earlier response; reads see at least what it covers.")
                 .header("Idempotency-Key", "A request with the same key is applied only once.")

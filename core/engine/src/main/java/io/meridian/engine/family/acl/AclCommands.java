@@ -123,6 +123,8 @@ public final class AclCommands {
                     if ((text.startsWith("+") || text.startsWith("-")) && !isKnown(text.substring(1))) {
                         checkFirstArgument(rule, text);
                         args.requireLevel(FeatureLevels.LEVEL_2);
+                    } else if (word.isWord(AclUser.LEVEL + "REGION")) {
+                        args.requireLevel(FeatureLevels.LEVEL_5);
                     }
                 }
             }

@@ -123,7 +123,7 @@ public final class MeridianCommands {
         return Help.of(
                 "MERIDIAN",
                 "CONSISTENCY [<level>]",
-                "    Get or set this connection's read consistency: eventual, session, bounded <ms> "
+                "    Get or set this connection's read consistency: eventual, session, region, bounded <ms> "
                         + "or linearizable.",
                 "TOKEN",
                 "    Return a session token that covers this connection's writes and reads so far.",
