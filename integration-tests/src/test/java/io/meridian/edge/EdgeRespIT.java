@@ -8,8 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meridian.cluster.Client;
 import io.meridian.cluster.ClusterPlan;
 import io.meridian.cluster.LocalCluster;
+import io.meridian.cluster.Rest;
 import io.meridian.cluster.RunningCluster;
 import io.meridian.edge.common.EdgeEvent;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.testkit.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -36,6 +38,7 @@ class EdgeRespIT {
     static final RunningCluster CLUSTER =
             new RunningCluster(ClusterPlan.oneRegion(1).with("""
               other: {id: 7, home: us, users: {default: {token: the-token-of-the-other-database-0123456789}}}
+              regional: {id: 9, home: us, consistency: {resp: region, rest: region}, users: {default: {token: the-token-of-the-regional-database-0123456789}}}
               far: {id: 8, home: us, allowed-ips: 192.0.2.7, users: {default: {token: the-token-of-the-far-database-0123456789}}}
             """));
 
@@ -96,6 +99,35 @@ class EdgeRespIT {
         }
         try (Client client = edge.client(TOKEN)) {
             assertThat(client.pipeline(lines)).isEqualTo(expected);
+        }
+    }
+
+    @Test
+    void theDefaultLevelRegionIsCachedAsSessionAndAChosenOnePassesThrough() {
+        String token = "the-token-of-the-regional-database-0123456789";
+        Await.until(
+                "the group has level 5",
+                () -> CLUSTER.get().replica(NODE, "us").featureLevel() >= FeatureLevels.LEVEL_5);
+        try (Client client = edge.client(token)) {
+            client.pipeline(List.of("SET k v", "ACL SETUSER ada on >secret ~* +@all consistency=region"));
+            for (String choice : List.of(
+                    "MERIDIAN CONSISTENCY region", "AUTH default+region " + token, "AUTH regional/ada secret")) {
+                client.run("AUTH " + token);
+                awaitHit(client, "GET k", "v");
+                assertThat(client.field("MERIDIAN LAST", "level")).isEqualTo("session");
+
+                assertThat(client.pipeline(List.of(choice, "GET k", "GET k"))).containsExactly("OK", "v", "v");
+                assertThat(source(client)).as(choice).isEqualTo("bypass");
+                assertThat(client.field("MERIDIAN LAST", "level")).as(choice).isEqualTo("region");
+            }
+        }
+        try (Rest rest = Rest.open(edge.restUrl(), token)) {
+            String read = "[\"GET\",\"k\"]";
+            Await.until("a hit", () -> "hit".equals(rest.send(read).headers().get("meridian-cache")));
+            assertThat(rest.send(read).headers()).containsEntry("meridian-consistency", "session");
+            assertThat(rest.send(read, Map.of("Meridian-Consistency", "region")).headers())
+                    .containsEntry("meridian-cache", "miss")
+                    .containsEntry("meridian-consistency", "region");
         }
     }
 

@@ -8,6 +8,7 @@ import io.meridian.engine.Errors;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.command.Session;
+import io.meridian.metadata.Consistency;
 import io.meridian.router.common.Access;
 import io.meridian.router.common.Backpressure;
 import io.meridian.router.common.ClientOrigin;
@@ -192,11 +193,16 @@ public final class EdgeCommands {
 
     private Reply sessionState(Args line) {
         requireArguments(line, 0, 0);
+        Consistency level = parts.consistency().level();
+        // The edge itself follows MERIDIAN CONSISTENCY, and prefers that level to the reported one.
+        boolean isDefault = login.access()
+                .filter(access -> access.level().isEmpty() && access.respLevel().equals(level))
+                .isPresent();
         return new SessionState(
                         parts.consistency().tokenText(),
                         clientState.databaseId(),
                         clientState.selected(),
-                        parts.consistency().level(),
+                        isDefault ? EdgeLevels.ofDefault(level) : EdgeLevels.ofChosen(level),
                         clientState.protocol())
                 .toReply();
     }

@@ -78,7 +78,7 @@ public final class EdgeCache implements AutoCloseable {
      */
     public CompletableFuture<ReadResult> read(ReadRequest request) {
         Command command = ReadKey.cacheableCommand(request.line());
-        if (command == null || (request.level() != null && request.level().isLinearizable())) {
+        if (command == null || (request.level() != null && request.level().needsReadIndex())) {
             return CompletableFuture.completedFuture(ReadResult.BYPASS);
         }
         CredentialCache cache = cacheOf(request.credential(), request.client());

@@ -44,7 +44,7 @@ final class LevelRules {
     /**
      * The result of a read that began at a given time; null if the reply does not meet its level.
      *
-     * @param level any but linearizable
+     * @param level any that needs no read index
      * @param linkProgress one up to which the reply has not been invalidated
      * @param meter see {@link Served}
      */

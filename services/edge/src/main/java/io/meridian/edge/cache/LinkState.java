@@ -71,7 +71,7 @@ final class LinkState {
     @Nullable
     ReadResult lookUp(ReadRequest request, ReadKey key) {
         Consistency level = LevelRules.levelOf(request, grant);
-        if (level.isLinearizable() || !grant.admits(request.client(), request.hosts())) {
+        if (level.needsReadIndex() || !grant.admits(request.client(), request.hosts())) {
             return ReadResult.BYPASS;
         }
         Entry entry = context.store().get(key);

@@ -227,9 +227,10 @@ final class ConnectionState {
         return protocol == 2 && subscriptions.isAny();
     }
 
-    boolean isLinearizable() {
+    /** Whether only an origin can serve reads at the connection's level. */
+    boolean needsReadIndex() {
         Consistency level = effectiveLevel();
-        return level != null && level.isLinearizable();
+        return level != null && level.needsReadIndex();
     }
 
     /**

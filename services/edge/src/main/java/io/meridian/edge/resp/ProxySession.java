@@ -108,7 +108,7 @@ final class ProxySession {
     private boolean mayUseCache() {
         return state.isAuthenticated()
                 && !state.isBoundToOrigin()
-                && !state.isLinearizable()
+                && !state.needsReadIndex()
                 && (origin == null || !origin.hasBarrier());
     }
 
