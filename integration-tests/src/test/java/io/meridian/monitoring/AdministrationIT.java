@@ -188,7 +188,8 @@ final class AdministrationIT {
                 .containsExactlyInAnyOrder("?>SET", "SET>wait", "SET>commit", "SET>apply");
         assertThat(collector.tree("c".repeat(32), 5))
                 .containsExactlyInAnyOrder("?>SET", "SET>forward", "forward>wait", "forward>commit", "forward>apply");
-        assertThat(collector.tree("d".repeat(32), 2)).containsExactlyInAnyOrder("?>GET", "GET>forward");
+        // A follower runs a linearizable read itself, unless its replica is too slow.
+        assertThat(collector.tree("d".repeat(32), 1)).contains("?>GET").isSubsetOf("?>GET", "GET>forward");
         assertThat(collector.tree("e".repeat(32), 4)).contains("?>EXEC", "EXEC>apply");
         assertThat(collector.of("a".repeat(32))).isEmpty();
         assertThat(collector.of("c".repeat(32))).allSatisfy(span -> {
