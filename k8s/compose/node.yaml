@@ -18,9 +18,9 @@ regions:
     nodes: {ap-south-1: "ap-south-1:7400", ap-south-2: "ap-south-2:7400", ap-south-3: "ap-south-3:7400"}
     kafka: {ap-south-1: "127.0.0.1:9112", ap-south-2: "127.0.0.1:9113", ap-south-3: "127.0.0.1:9114"}
 databases:
-  default: {id: 0, home: us-east, users: {default: {token: "demo-token"}}}
-  eu-west: {id: 1, home: eu-west, users: {default: {token: "demo-token-1"}}}
-  ap-south: {id: 2, home: ap-south, users: {default: {token: "demo-token-2"}}}
+  default: {id: 0, home: us-east, consistency: {resp: region, rest: region}, users: {default: {token: "demo-token"}}}
+  eu-west: {id: 1, home: eu-west, consistency: {resp: region, rest: region}, users: {default: {token: "demo-token-1"}}}
+  ap-south: {id: 2, home: ap-south, consistency: {resp: region, rest: region}, users: {default: {token: "demo-token-2"}}}
 management:
   token-key: "the-token-key-of-the-demo-is-not-a-secret"
   accounts: {demo: {key: "demo-key"}}

@@ -62,11 +62,12 @@ final class DemoIT {
                     .containsPattern("\n  remote write, ap-south" + TWO_TIMES)
                     .containsPattern("\n  local read, session, eu-west" + TWO_TIMES)
                     .containsPattern("\n  local read, session, ap-south" + TWO_TIMES)
+                    .containsPattern("\n  local read, region, ap-south" + TWO_TIMES)
                     .containsPattern("\n  remote read, linearizable, eu-west" + TWO_TIMES)
                     .containsPattern("\n  remote read, linearizable, ap-south" + TWO_TIMES)
                     .containsPattern(
-                            "Levels: [0-9]+ reads in eu-west and ap-south right after writes in us-east; session and"
-                                    + " linearizable reads saw every write")
+                            "Levels: [0-9]+ reads in eu-west and ap-south right after writes in us-east; session,"
+                                    + " region and linearizable reads saw every write")
                     .containsPattern("\n  [1-9][0-9]* of the 48 session tokens presented there were ahead")
                     .containsPattern(
                             "Failover: killed the leader us-east-[123] with [0-9]+ clients writing; for [0-9.]+ s no"
@@ -147,6 +148,7 @@ final class DemoIT {
             assertThat(page)
                     .containsPattern("\nKeys and values may use [1-9][0-9]* MiB, .* MERIDIAN_JAVA_OPTS=-Xmx")
                     .containsPattern("SET greeting hello +OK +in ")
+                    .containsPattern("GET greeting, region +(before|hello) +in ")
                     .containsPattern("GET greeting, session +hello +in ")
                     .containsPattern("GET greeting, linearizable +hello +in ");
             List<String> pasted = page.lines()

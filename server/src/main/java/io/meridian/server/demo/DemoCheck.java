@@ -182,6 +182,7 @@ public final class DemoCheck {
         }
         for (String region : cluster.settings().regions()) {
             measure("local read, session", region, "session", LOCAL_READS, "GET", "check:latency");
+            measure("local read, region", region, "region", LOCAL_READS, "GET", "check:latency");
         }
         for (String region : remote) {
             measure("remote read, linearizable", region, "linearizable", REMOTE_CALLS, "GET", "check:latency");
@@ -239,7 +240,7 @@ public final class DemoCheck {
                 String.join(" and ", remote),
                 home,
                 violations == violationsBefore
-                        ? "session and linearizable reads saw every write"
+                        ? "session, region and linearizable reads saw every write"
                         : "some were WRONG, see above",
                 older,
                 ROUNDS * remote.size());

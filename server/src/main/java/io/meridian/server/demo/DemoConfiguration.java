@@ -157,6 +157,7 @@ record DemoConfiguration(String node, String region, int portOffset) {
         String home = settings.regions().get(region);
         String name = databaseOf(settings, home) + (group == 0 ? "" : "-" + group);
         return "  " + name + ":\n    id: " + (region * settings.groups() + group) + "\n    home: " + home
+                + "\n    consistency: {resp: region, rest: region}"
                 + "\n    users:\n      default:\n        token: " + token(region, group) + "\n"
                 + (region == 0 && group == 0 ? signingKeys() : "");
     }

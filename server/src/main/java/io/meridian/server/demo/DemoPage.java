@@ -74,8 +74,10 @@ public final class DemoPage {
         DemoCluster.Member home = cluster.in(regions.getFirst()).getFirst();
         DemoCluster.Member far = farthest(home);
         try (DemoClient writer = new DemoClient(home.resp());
-                DemoClient reader = new DemoClient(far.resp())) {
+                DemoClient reader = new DemoClient(far.resp());
+                DemoClient byDefault = new DemoClient(far.resp())) {
             warmUp(writer, reader);
+            byDefault.call("GET", "greeting");
             Timed write = Timed.of(() -> writer.call("SET", "greeting", "hello"));
             String token = writer.call("MERIDIAN", "TOKEN");
             out.printf("A write in %s:%n", home.region());
@@ -88,11 +90,12 @@ public final class DemoPage {
                 out.println("Reads:");
             }
             read(reader, "eventual", "may be stale");
+            show(byDefault, "region", "the default: includes all writes made in " + far.region());
             reader.call("MERIDIAN", "CONSISTENCY", "session");
             Timed sync = Timed.of(() -> reader.call("MERIDIAN", "SYNC", token));
             out.printf("  MERIDIAN SYNC <the writer's token>  %-8s in %s%n", sync.reply(), sync.millis());
             read(reader, "session", "includes what the token covers");
-            read(reader, "linearizable", "the latest, read from " + home.region());
+            read(reader, "linearizable", "the latest, confirmed by " + home.region());
         }
         out.println();
     }
@@ -109,6 +112,10 @@ public final class DemoPage {
 
     private void read(DemoClient reader, String level, String guarantee) throws IOException {
         reader.call("MERIDIAN", "CONSISTENCY", level);
+        show(reader, level, guarantee);
+    }
+
+    private void show(DemoClient reader, String level, String guarantee) throws IOException {
         Timed read = Timed.of(() -> reader.call("GET", "greeting"));
         out.printf("  GET greeting, %-20s  %-8s in %-8s %s%n", level, read.reply(), read.millis(), guarantee);
     }

@@ -12,8 +12,8 @@ import java.util.List;
  * for the replica, so the read itself must wait or be forwarded.
  */
 final class LevelCheck {
-    /** One eventual read, one linearizable read, and three session reads. */
-    static final int READS_PER_ROUND = 5;
+    /** One eventual read, one linearizable read, one at the default level, and three session reads. */
+    static final int READS_PER_ROUND = 6;
 
     /** The writer's token, and that of a session that moves between nodes. */
     static final int TOKENS_PER_ROUND = 2;
@@ -66,12 +66,17 @@ final class LevelCheck {
         try (DemoClient writer = new DemoClient(cluster.in(home).getFirst().resp());
                 DemoClient eventual = at(there, "eventual");
                 DemoClient session = at(there, "session");
+                DemoClient neighbour =
+                        new DemoClient(cluster.in(region).getLast().resp());
+                DemoClient homeNeighbour =
+                        new DemoClient(cluster.in(home).getLast().resp());
                 DemoClient linearizable = at(there, "linearizable")) {
             writer.call("SET", key, "0");
             eventual.call("MERIDIAN", "SYNC", writer.call("MERIDIAN", "TOKEN"));
             for (int round = 1; round <= rounds; round++) {
                 interruption.check();
                 writer.call("SET", key, Integer.toString(round));
+                region(homeNeighbour, home, key, Integer.toString(round));
                 String token = writer.call("MERIDIAN", "TOKEN");
                 eventual(eventual, round);
                 if (round % 2 == 0) {
@@ -81,7 +86,7 @@ final class LevelCheck {
                     linearizable(linearizable, round);
                     session(session, token, round);
                 }
-                own(session, round);
+                own(session, neighbour, round);
                 moving(writer, round);
             }
         }
@@ -110,9 +115,16 @@ final class LevelCheck {
         assertions.require(isBetween(seen, round, round), "session read shows %s, not %s", seen, round);
     }
 
-    private void own(DemoClient client, int round) throws IOException {
+    /** Reads at the default level and without a token, after a write at another node of the same region. */
+    private void region(DemoClient client, String where, String writtenKey, String written) throws IOException {
+        String seen = client.call("GET", writtenKey);
+        assertions.require(seen.equals(written), "region read in %s shows %s, not %s", where, seen, written);
+    }
+
+    private void own(DemoClient client, DemoClient neighbour, int round) throws IOException {
         String written = region + round;
         client.call("SET", key + ":own", written);
+        region(neighbour, region, key + ":own", written);
         String seen = client.call("GET", key + ":own");
         assertions.require(seen.equals(written), "a session in %s reads %s after writing %s", region, seen, written);
     }

@@ -220,6 +220,12 @@ final class Templates {
               tls: {clients: required}
               # The keys get 60 %% of a heap of 4 GiB or more, and less of a smaller one.
               limits: {maxmemory: auto}
+              databases:
+                default:
+                  id: 0
+                  home: "%s"
+                  consistency: {resp: region, rest: region}
+                  users: {default: {token-file: /run/meridian/tokens/default}}
               operators:
                 admin: {token-sha256: "%s", role: admin}
               # Backups start once you add a target, such as s3: {bucket: my-backups, region: us-east-1}.
@@ -230,7 +236,15 @@ final class Templates {
                   "%s": {key-sha256: "%s"}
                 regions:
             %s%s""".formatted(
-                helmRegions(spec), Member.REST, deadline, operator, spec.account(), account, urls, helmSignIn(spec));
+                        helmRegions(spec),
+                        Member.REST,
+                        deadline,
+                        spec.hosts().keySet().iterator().next(),
+                        operator,
+                        spec.account(),
+                        account,
+                        urls,
+                        helmSignIn(spec));
     }
 
     /** @param secrets the keys and values of each Secret */
