@@ -35,6 +35,12 @@ test("general settings send only what has changed, and compare before they write
 
   await page.getByLabel("When memory is full").selectOption("volatile-ttl");
   expect(await save(page)).toEqual({ eviction_policy: "volatile-ttl" });
+  const suggestion = page.getByText("choose Region for both defaults");
+  await expect(page.getByLabel("REST requests")).toHaveValue("region");
+  await expect(suggestion).toBeHidden();
+  await page.getByLabel("REST requests").selectOption("Eventual");
+  expect(await save(page)).toEqual({ consistency: { rest: "eventual" } });
+  await expect(suggestion).toBeVisible();
   await page.getByLabel("REST requests").selectOption("Bounded");
   await page.getByLabel("Bound for REST requests").fill("250");
   expect(await save(page)).toEqual({ consistency: { rest: "bounded=250" } });

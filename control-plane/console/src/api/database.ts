@@ -37,6 +37,8 @@ export interface Database {
   db_memory_threshold: number;
   eviction_policy: string;
   consistency: { resp: string; rest: string };
+  /** Present if a default level is weaker, and the cluster supports this one. */
+  suggested_consistency?: "region";
   dedicated: boolean;
   survive: Survive;
   budget: number;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Option } from "../ui/fields";
 
-export type Level = "default" | "eventual" | "session" | "bounded" | "linearizable";
+export type Level = "default" | "eventual" | "session" | "region" | "bounded" | "linearizable";
 
 /** The state of the consistency switch. */
 export interface LevelChoice {
@@ -14,6 +14,7 @@ export const LEVELS: readonly Option<Level>[] = [
   { value: "default", label: "Default" },
   { value: "eventual", label: "Eventual" },
   { value: "session", label: "Session" },
+  { value: "region", label: "Region" },
   { value: "bounded", label: "Bounded" },
   { value: "linearizable", label: "Linearizable" },
 ];
@@ -37,9 +38,11 @@ export function explain({ level }: LevelChoice, databaseLevel: string): string {
       return "This node's replica answers at once, and may miss recent writes.";
     case "session":
       return "Reads see your own writes, and never go back in time.";
+    case "region":
+      return "Reads see every write that any node of this region has acknowledged.";
     case "bounded":
       return "Reads see your own writes, and are at most this many milliseconds behind.";
     case "linearizable":
-      return "The leader answers with the latest state, after a majority confirms it.";
+      return "Reads see every acknowledged write, after a round trip to the leader.";
   }
 }

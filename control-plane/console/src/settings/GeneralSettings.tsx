@@ -25,8 +25,9 @@ const BOUNDED = "bounded=";
 const LEVELS = [
   { value: "eventual", label: "Eventual", hint: "The local node answers at once, possibly with an older value." },
   { value: "session", label: "Session", hint: "A client reads its own writes, and never goes back in time." },
+  { value: "region", label: "Region", hint: "A client reads the writes of all clients in its region." },
   { value: `${BOUNDED}500`, label: "Bounded", hint: "Like session, and never older than the bound." },
-  { value: "linearizable", label: "Linearizable", hint: "Always the latest value, from the home region." },
+  { value: "linearizable", label: "Linearizable", hint: "Always the latest value, confirmed by the home region." },
 ];
 
 function NameCard(): ReactNode {
@@ -123,6 +124,25 @@ function ConsistencyCard(): ReactNode {
   );
 }
 
+function ConsistencySuggestion(): ReactNode {
+  const { suggested_consistency, configured } = useDatabase();
+  return (
+    suggested_consistency && (
+      <Notice>
+        At the levels eventual and session, a read may miss a write of another connection. To make each region behave as
+        one Redis,{" "}
+        {configured ? (
+          <>
+            set <code>{"consistency: {resp: region, rest: region}"}</code> in the nodes’ configuration files.
+          </>
+        ) : (
+          "choose Region for both defaults."
+        )}
+      </Notice>
+    )
+  );
+}
+
 function BudgetCard(): ReactNode {
   const database = useDatabase();
   const form = useSettingsForm(
@@ -158,6 +178,7 @@ export function GeneralSettings(): ReactNode {
       <LimitsCard />
       <EvictionCard />
       <ConsistencyCard />
+      <ConsistencySuggestion />
       <BudgetCard />
     </>
   );
