@@ -60,8 +60,10 @@ public final class ForwardClient implements Peers, AutoCloseable {
 
     @Override
     public void submit(String node, String group, CommandBatch batch, List<Args> reads, ForwardCompletion completion) {
-        ForwardRequest.Builder request =
-                ForwardRequest.newBuilder().setBatch(Wire.batch(group, completion.region(), batch, reads));
+        ForwardRequest.Builder request = ForwardRequest.newBuilder()
+                .setBatch(Wire.batch(group, batch, reads)
+                        .setRegion(completion.region())
+                        .setSkipsLocalApply(completion.skipsLocalApply()));
         var _ = link(node).send(request, new ForwardLink.BatchCall(group, batch, completion));
     }
 

@@ -176,6 +176,7 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
             batch.epoch(request.getEpoch());
             batch.accounts(longReads.budgets().accountsOf(replica));
             String region = request.getRegion();
+            boolean skipsLocalApply = request.getSkipsLocalApply();
             replica.submit(batch, new CommandBatch.Completion() {
                 // Written on the thread that then delivers the replies.
                 private List<CommandBatch.ItemTime> times = List.of();
@@ -218,8 +219,8 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
                 }
 
                 @Override
-                public boolean isForwarded() {
-                    return true;
+                public boolean isAwaitedElsewhere() {
+                    return !skipsLocalApply || replica.visibility().hasQuorum(region);
                 }
             });
         }

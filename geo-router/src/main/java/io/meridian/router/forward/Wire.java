@@ -62,10 +62,9 @@ final class Wire {
     record Sender(String group, long origin) {}
 
     /** Builds the message for a batch. It shares the batch's bytes, which do not change once it is sent. */
-    static BatchRequest batch(String group, String region, CommandBatch batch, List<Args> reads) {
+    static BatchRequest.Builder batch(String group, CommandBatch batch, List<Args> reads) {
         BatchRequest.Builder request = BatchRequest.newBuilder()
                 .setGroup(group)
-                .setRegion(region)
                 .setOrigin(batch.origin())
                 .setSequence(batch.sequence())
                 .setAckedBelow(batch.ackedBelow())
@@ -89,7 +88,7 @@ final class Wire {
                         .setArgs(args(reads.get(read++))));
             }
         }
-        return request.build();
+        return request;
     }
 
     static ByteString caller(@Nullable Caller caller) {

@@ -17,6 +17,14 @@ public interface BatchClient {
         return null;
     }
 
+    /**
+     * Whether a write is answered only once this node's replica has applied it too, because the client's next
+     * connection may read here without a read index.
+     */
+    default boolean awaitsLocalApply() {
+        return true;
+    }
+
     /** Whether the state at this index is older than the client's consistency level allows. */
     boolean hasSeenBeyond(GroupRoute route, long incarnation, long index);
 

@@ -49,6 +49,8 @@ final class InflightBatch {
     boolean inFlight;
     // Whether the leader has answered. The replies may still wait until the local replica has applied the entry.
     boolean isAnswered;
+    // Whether any of its clients awaits the local replica; see BatchClient.
+    boolean awaitsLocalApply;
     // Whether the region's quorum must have applied the writes before they are acknowledged.
     boolean needsQuorum;
     // The layouts of its moved databases whose fences may not be visible in the region yet; nearly always none.

@@ -261,6 +261,7 @@ public final class ProposalBuffer {
 
     private void append(InflightBatch batch, BatchClient client, ReplySink sink, Spec spec, int size, long heapBytes) {
         batch.clients.add(client);
+        batch.awaitsLocalApply |= client.awaitsLocalApply();
         batch.sinks.add(sink);
         batch.commands.add(spec);
         batch.bytes += size;
@@ -360,6 +361,11 @@ public final class ProposalBuffer {
         }
 
         @Override
+        public boolean skipsLocalApply() {
+            return !batch.awaitsLocalApply;
+        }
+
+        @Override
         public void needsQuorum() {
             needsQuorum = true;
         }
@@ -418,8 +424,8 @@ public final class ProposalBuffer {
     }
 
     /**
-     * Handles the answer to a batch, which is never resent after that. A write that another node applied is answered
-     * only once the local replica has applied it too, because the client's next connection may read here.
+     * Handles the answer to a batch, which is never resent after that. A write that another node applied may first have
+     * to wait for the local replica; see {@link BatchClient#awaitsLocalApply}.
      */
     private void onAnswer(
             InflightBatch batch, int ticket, Reply[] given, long incarnation, long index, boolean isDuplicate) {
@@ -441,6 +447,7 @@ public final class ProposalBuffer {
         Reply[] replies = lateReads.check(batch.batch, batch.clients, given, isDuplicate);
         if (batch.sentTo.equals(context.self())
                 || batch.batch.writes() == 0
+                || !(batch.awaitsLocalApply || batch.needsQuorum)
                 || route.isVisibleLocally(
                         batch.batch.epoch(),
                         incarnation,

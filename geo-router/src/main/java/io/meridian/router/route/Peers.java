@@ -184,6 +184,11 @@ public interface Peers {
         /** Called before {@code applied} if the sender's region {@linkplain Visibility#hasQuorum has a quorum}. */
         default void needsQuorum() {}
 
+        /** Whether the sender answers without waiting for its own replica, unless it {@link #needsQuorum}. */
+        default boolean skipsLocalApply() {
+            return false;
+        }
+
         /** The sender's region. */
         default String region() {
             return "";

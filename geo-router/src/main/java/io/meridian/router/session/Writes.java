@@ -313,6 +313,12 @@ public final class Writes implements BatchClient {
     }
 
     @Override
+    public boolean awaitsLocalApply() {
+        // A client's cache is read without a read index too, so the invalidation must not trail the reply.
+        return !consistency.level().isRegion() || tracking.isOn();
+    }
+
+    @Override
     public boolean hasSeenBeyond(GroupRoute route, long incarnation, long index) {
         MinIndexes minIndexes = consistency.minIndexes();
         return !consistency.level().isEventual()

@@ -187,6 +187,10 @@ public final class TrackedKeys implements Session.Tracking {
         return cachingCommandsLeft > 0;
     }
 
+    public boolean isOn() {
+        return options.mode() != Mode.OFF;
+    }
+
     /** Whether {@link #beforeRead} and {@link #commandAccepted} must be called. */
     public boolean tracksReads() {
         return options.mode() != Mode.OFF && options.mode() != Mode.BROADCAST;

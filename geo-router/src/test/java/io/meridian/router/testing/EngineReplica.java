@@ -18,6 +18,7 @@ import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.Section;
+import io.meridian.engine.entry.Visibility;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.notify.Effects.Name;
@@ -44,6 +45,8 @@ import java.util.function.Consumer;
 public final class EngineReplica implements Replica, AutoCloseable {
     /** The default incarnation. */
     public static final long INCARNATION = 7;
+
+    private volatile Visibility visibility = Visibility.NONE;
 
     private static final long OWN_ORIGIN = 1L << 40;
 
@@ -435,6 +438,15 @@ public final class EngineReplica implements Replica, AutoCloseable {
     @Override
     public Runnable whenChanged(int database, int number, Bytes key, Runnable action) {
         return watches.add(new Name(database, number, key), action);
+    }
+
+    public void visibility(Visibility to) {
+        visibility = to;
+    }
+
+    @Override
+    public Visibility visibility() {
+        return visibility;
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.netty.NettyServerBuilder;
+import io.meridian.proto.ForwardingGrpc;
 import io.meridian.proto.RaftPeerGrpc;
 import io.meridian.proto.StorePeerGrpc;
 import io.meridian.store.wire.Frames;
@@ -55,7 +56,7 @@ public final class PeerServer implements AutoCloseable {
      * @param self this node's identity; calls whose hello does not match it are refused
      * @param bind port 0 picks a free port
      * @param services Raft's, from {@code PeerTransport.service}, and others
-     * @param handlers runs all calls except Raft's and staleness probes, which stay on the event loop
+     * @param handlers runs all calls except Raft's, staleness probes, and forwarding on a dedicated loop
      * @param inboundMessageBytesMax a longer message fails its call; raised to at least one Raft frame
      */
     public record Settings(
@@ -125,7 +126,9 @@ public final class PeerServer implements AutoCloseable {
             MethodDescriptor<Q, R> method = call.getMethodDescriptor();
             // Staleness probes are short and compare clocks; queuing behind forwarded writes would delay them.
             boolean runsInline = RaftPeerGrpc.SERVICE_NAME.equals(method.getServiceName())
-                    || method.equals(StorePeerGrpc.getFreshnessMethod());
+                    || method.equals(StorePeerGrpc.getFreshnessMethod())
+                    // Handing each forwarded request over would cost two thread switches.
+                    || (DedicatedLoops.isCurrent() && method.equals(ForwardingGrpc.getExchangeMethod()));
             return runsInline || guard.problemWith(call, metadata).isPresent() ? null : handlers;
         }
     }

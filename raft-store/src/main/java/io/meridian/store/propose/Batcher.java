@@ -494,7 +494,7 @@ public final class Batcher {
             remove(proposal);
             linger.completed(proposal.commands, admission.queuedCommands(), nanos, now);
             wan.completed(nanos);
-            isAwaitedElsewhere |= proposal.hasForwarded;
+            isAwaitedElsewhere |= proposal.isAwaitedElsewhere;
             // An entry that is in flight to another region would bring the commit index too late.
             isLast = (inFlight.isEmpty() || (isAwaitedElsewhere && log.mayPipelineOverWan())) && !isNextEntryImminent();
             isAwaitedElsewhere &= !isLast;

@@ -95,7 +95,7 @@ public final class Proposal implements Closure {
     int commands;
     public long proposedNanos;
     /** Whether clients of another node are waiting for the entry to be applied on their node. */
-    boolean hasForwarded;
+    boolean isAwaitedElsewhere;
     /** See {@link Batcher.Log#isDiskBehind}. */
     boolean mayBeRefused;
     /** Whether the leader refuses writes for lack of disk space. */
@@ -131,7 +131,7 @@ public final class Proposal implements Closure {
         bytes += waiting.bytes;
         commands += waiting.batch.size();
         isTraced |= waiting.batch.isTraced();
-        hasForwarded |= waiting.completion.isForwarded();
+        isAwaitedElsewhere |= waiting.completion.isAwaitedElsewhere();
     }
 
     /** Claims the proposal. Only the first caller gets true, and it must then complete the batches. */
@@ -170,8 +170,8 @@ public final class Proposal implements Closure {
         }
     }
 
-    /** Whether the entry has a write that another node forwarded. */
-    public boolean hasForwarded() {
-        return hasForwarded;
+    /** Whether clients of another node are waiting for the entry to be applied on their node. */
+    public boolean isAwaitedElsewhere() {
+        return isAwaitedElsewhere;
     }
 }

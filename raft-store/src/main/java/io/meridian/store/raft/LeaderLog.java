@@ -128,7 +128,7 @@ public final class LeaderLog implements Batcher.Log {
         // before then.
         freshness.confirmedAt(proposal.proposedNanos);
         commitPush.applied(isLast);
-        raft.spareVoters().applied(!isLast && !proposal.hasForwarded());
+        raft.spareVoters().applied(!isLast && !proposal.isAwaitedElsewhere());
     }
 
     @Override

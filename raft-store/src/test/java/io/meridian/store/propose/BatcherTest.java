@@ -115,7 +115,7 @@ public final class BatcherTest {
     private CommandBatch.Completion completion(String name, boolean isForwarded) {
         return new CommandBatch.Completion() {
             @Override
-            public boolean isForwarded() {
+            public boolean isAwaitedElsewhere() {
                 return isForwarded;
             }
 

@@ -84,6 +84,17 @@ final class SpareVotersTest {
     }
 
     @Test
+    void aVoterIsNotPacedWhileItAsksForReadIndexes() {
+        spares.reads("b");
+        reply("reading", false);
+        pass(SpareVoters.READING_NANOS);
+        spares.sent("b");
+        reply("idle", false);
+
+        assertThat(events).containsExactly("reading");
+    }
+
+    @Test
     void aSlowStreamIsNotPaced() {
         pass(SpareVoters.WINDOW_NANOS_MAX);
         stream(SpareVoters.WINDOW_ENTRIES);

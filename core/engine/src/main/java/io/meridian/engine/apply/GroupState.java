@@ -216,8 +216,8 @@ public final class GroupState {
      */
     public NumberedView view(int database, int number, long nowMillis, long seed) {
         long now = Math.max(nowMillis, epochMillis);
-        return NumberedView.forQuery(
-                        keys, database, number, now, Math.max(epochMillis, now - EXPIRY_GRACE_MILLIS), seed)
+        return NumberedView.forQuery(keys, database, number, now, epochMillis, seed)
+                .settledByClock(now - EXPIRY_GRACE_MILLIS)
                 .withAccessStats();
     }
 

@@ -400,8 +400,8 @@ public final class CommandBatch {
 
         void failed(Outcome outcome, String reason);
 
-        /** Whether the batch came from another node, which answers its clients once its own replica has applied it. */
-        default boolean isForwarded() {
+        /** Whether another node sent the batch, and answers its clients only once its own replica has applied it. */
+        default boolean isAwaitedElsewhere() {
             return false;
         }
     }

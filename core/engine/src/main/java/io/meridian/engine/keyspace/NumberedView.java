@@ -130,11 +130,17 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     /**
      * Creates a view for a query; this is cheap.
      *
-     * @param settledMillis keys that expired by this time are no longer visible on any node
+     * @param settledMillis the last entry's time; keys that expired by then are no longer visible on any node
      */
     public static NumberedView forQuery(
             GroupKeys keys, int database, int number, long nowMillis, long settledMillis, long seed) {
         return new NumberedView(keys, database, GroupKeys.checked(number), nowMillis, settledMillis, seed);
+    }
+
+    /** Also counts the keys that expired by this time as gone on every node, although no entry confirms it. */
+    public NumberedView settledByClock(long millis) {
+        settledMillis = Math.max(settledMillis, millis);
+        return this;
     }
 
     /** Creates a view that fetches its time and random seed lazily; its time is never before the last entry's. */
