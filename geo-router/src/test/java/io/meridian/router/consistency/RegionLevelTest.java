@@ -184,15 +184,12 @@ class RegionLevelTest extends RemoteLeaderFixture {
 
     @Test
     void anUnconfirmedWriteIsUnknownAndTheNodeIsNotReadyUntilItIsVisible() {
-        assertThat(send("SET k v")).isTrue();
-        time.settle();
+        writeAt(3, true);
         // Another node would confirm it.
         replica.follow("here");
-        written.getLast().needsQuorum();
-        written.getLast().applied(new Reply[] {Reply.OK}, EngineReplica.INCARNATION, 3, false);
         time.pass(2 * TIMEOUT_MILLIS);
 
-        assertThat(replies).singleElement().asString().startsWith("UNKNOWN ");
+        assertThat(replies).singleElement().asString().startsWith("UNKNOWN ").contains("too few replicas");
         assertThat(router.missingQuorum()).isPresent();
 
         time.pass(TIMEOUT_MILLIS);
