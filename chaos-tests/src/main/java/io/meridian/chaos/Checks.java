@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.chaos;
 
-import io.meridian.chaos.check.BoundedStaleness;
 import io.meridian.chaos.check.ExactlyOnce;
 import io.meridian.chaos.check.Expiry;
 import io.meridian.chaos.check.Limits;
@@ -12,6 +11,7 @@ import io.meridian.chaos.check.ProgramOrder;
 import io.meridian.chaos.check.Queues;
 import io.meridian.chaos.check.RateLimits;
 import io.meridian.chaos.check.SessionGuarantees;
+import io.meridian.chaos.check.Staleness;
 import io.meridian.chaos.check.Verdict;
 import io.meridian.chaos.history.Call;
 import io.meridian.chaos.history.HistoryFile;
@@ -68,8 +68,9 @@ final class Checks {
         Map<String, Verdict> verdicts = new LinkedHashMap<>();
         verdicts.put("linearizability", Linearizability.check(persistent, Limits.DEFAULT));
         verdicts.put("session guarantees", SessionGuarantees.check(persistent));
+        verdicts.put("region", Staleness.checkRegion(persistent));
         if (persistent.stream().anyMatch(operation -> operation.level() == Level.BOUNDED)) {
-            verdicts.put("bounded staleness", BoundedStaleness.check(persistent));
+            verdicts.put("bounded staleness", Staleness.checkBounded(persistent));
         }
         verdicts.put("program order", ProgramOrder.check(plain));
         verdicts.put("endings", Expiry.check(plain));

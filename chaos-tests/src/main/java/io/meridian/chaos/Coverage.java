@@ -55,6 +55,7 @@ final class Coverage {
         List<Operation> acknowledged = history.stream().filter(Operation::isOk).toList();
         long unknown = history.stream().filter(Operation::isUnknown).count();
         long session = reads(acknowledged, Level.SESSION);
+        long region = reads(acknowledged, Level.REGION);
         long linearizable = reads(acknowledged, Level.LINEARIZABLE);
         long transactions = acknowledged.stream()
                 .filter(operation -> operation.call() instanceof Call.CompareAndSet)
@@ -65,6 +66,7 @@ final class Coverage {
         require(missing, injected.size(), minFaults, "faults");
         require(missing, acknowledged.size(), seconds * OPERATIONS_PER_SECOND, "acknowledged operations");
         require(missing, session, Math.round(seconds * READS_PER_SECOND), "acknowledged session reads");
+        require(missing, region, Math.round(seconds * READS_PER_SECOND), "acknowledged region reads");
         require(missing, linearizable, Math.round(seconds * READS_PER_SECOND), "acknowledged linearizable reads");
         long others = Math.round(seconds * OTHERS_PER_SECOND);
         require(missing, transactions, others, "acknowledged transactions with a watched key");
@@ -83,7 +85,7 @@ final class Coverage {
         missing.addAll(notInjected(due, injected));
 
         String seen =
-                "%d faults %s; %d operations acknowledged (%d session reads, %d linearizable reads), %d failed, %d unknown"
+                "%d faults %s; %d operations acknowledged (%d session reads, %d region reads, %d linearizable reads), %d failed, %d unknown"
                         .formatted(
                                 injected.size(),
                                 injected.stream()
@@ -91,6 +93,7 @@ final class Coverage {
                                                 Injection::fault, TreeMap::new, Collectors.counting())),
                                 acknowledged.size(),
                                 session,
+                                region,
                                 linearizable,
                                 history.size() - acknowledged.size() - unknown,
                                 unknown);

@@ -69,6 +69,7 @@ class CoverageTest {
 
     private void enough() {
         reads(300, Level.SESSION);
+        reads(300, Level.REGION);
         reads(300, Level.LINEARIZABLE);
         transactions(30);
         recipes(30);
@@ -160,6 +161,7 @@ class CoverageTest {
         reads(600, Level.LINEARIZABLE);
 
         assertMissing("at least 15 acknowledged session reads");
+        assertMissing("at least 15 acknowledged region reads");
     }
 
     @Test

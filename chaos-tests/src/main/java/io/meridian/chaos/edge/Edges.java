@@ -111,7 +111,7 @@ public final class Edges {
             long reads = history.stream()
                     .filter(operation -> operation.place().node().equals(edge))
                     .filter(operation -> operation.isOk() && operation.isRead())
-                    .filter(read -> read.level() != Level.LINEARIZABLE)
+                    .filter(read -> read.level() != Level.LINEARIZABLE && read.level() != Level.REGION)
                     .count();
             long served = hits.of(edge);
             String count = "%s had %d hits in %d reads".formatted(edge, served, reads);

@@ -7,6 +7,7 @@ import java.util.Locale;
 /** The consistency level of an operation. Writes are always linearizable. */
 public enum Level {
     LINEARIZABLE,
+    REGION,
     BOUNDED,
     SESSION,
     EVENTUAL;

@@ -20,7 +20,7 @@ import redis.clients.jedis.exceptions.JedisException;
 /**
  * A client's session, which carries its token across nodes, regions and protocols.
  *
- * <p>A new session starts only if the token of an acknowledged operation could not be fetched.
+ * <p>A new session starts only on request, or if the token of an acknowledged operation could not be fetched.
  */
 final class RoamingSession {
     /**
@@ -92,7 +92,7 @@ final class RoamingSession {
 
     /** Connects to a random node if necessary; false if that node is unreachable. */
     boolean ensureConnected() {
-        return client != null || connect();
+        return client != null || connect(drawCandidates());
     }
 
     private List<String> drawCandidates() {
@@ -104,8 +104,18 @@ final class RoamingSession {
                 : cluster.layout().nodesOf(region);
     }
 
-    private boolean connect() {
-        List<String> nodes = drawCandidates();
+    /** Starts a new session without a token, at another node of the client's region if it has one. */
+    boolean restartAtAnotherNode() {
+        List<String> nodes = new ArrayList<>(cluster.layout().nodesOf(region));
+        if (nodes.size() > 1) {
+            nodes.remove(place.node());
+        }
+        isTokenStale = true;
+        disconnect();
+        return connect(nodes);
+    }
+
+    private boolean connect(List<String> nodes) {
         String node = nodes.get(random.nextInt(nodes.size()));
         try {
             NodeClient opened = connector.open(cluster, node, timeout, random);
@@ -166,10 +176,10 @@ final class RoamingSession {
             return all.get(random.nextInt(all.size()));
         }
         int dice = random.nextInt(100);
-        if (dice < 40) {
-            return Level.LINEARIZABLE;
+        if (dice < 55) {
+            return dice < 30 ? Level.LINEARIZABLE : Level.REGION;
         }
-        return dice < 80 ? Level.SESSION : Level.EVENTUAL;
+        return dice < 85 ? Level.SESSION : Level.EVENTUAL;
     }
 
     /** Whether the current connection supports WATCH. */

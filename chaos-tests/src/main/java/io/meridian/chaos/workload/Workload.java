@@ -112,6 +112,7 @@ public final class Workload {
                 consumer = new Consumers(List.of(JobQueue.SHARED, JobQueue.KEPT));
             }
             addSubscriber(cluster.layout().nodesOf(region));
+            add(region, List.of(new BalancedCalls(keys)), settings.replyTimeout());
         }
         for (String edge : cluster.edges()) {
             addSubscriber(List.of(edge));

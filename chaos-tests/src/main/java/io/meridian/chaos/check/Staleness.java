@@ -14,38 +14,61 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Checks that a bounded read reflects every write that was acknowledged more than {@link Level#BOUND} before it. */
-public final class BoundedStaleness {
-    private BoundedStaleness() {}
+/**
+ * Checks that reads reflect the acknowledged writes that their level covers, whichever session sent them. The
+ * operations must be on registers, counters and lists without a TTL.
+ */
+public final class Staleness {
+    private Staleness() {}
 
-    /** Checks operations on registers, counters and lists without a TTL. */
-    public static Verdict check(List<Operation> operations) {
+    /** A bounded read reflects every write that was acknowledged more than {@link Level#BOUND} before it. */
+    public static Verdict checkBounded(List<Operation> operations) {
+        return check(
+                operations,
+                Level.BOUNDED,
+                (read, write) -> read.callNanos() - write.returnNanos() > Level.BOUND.toNanos());
+    }
+
+    /**
+     * A read at {@link Level#REGION} reflects every write that a node of its region had acknowledged when it began. An
+     * edge node may change its origin's region at any time, so the history does not show which writes it must see.
+     */
+    public static Verdict checkRegion(List<Operation> operations) {
+        return check(operations, Level.REGION, (read, write) -> {
+            String region = read.place().region();
+            return !region.isEmpty() && region.equals(write.place().region()) && write.precedes(read);
+        });
+    }
+
+    private static Verdict check(List<Operation> operations, Level level, BiPredicate<Operation, Operation> mustSee) {
         Collection<List<Operation>> byKey = operations.stream()
                 .collect(Collectors.groupingBy(Operation::key, TreeMap::new, Collectors.toList()))
                 .values();
         List<String> violations = new ArrayList<>();
-        byKey.forEach(calls -> firstViolation(calls).ifPresent(violations::add));
-        long reads = operations.stream().filter(BoundedStaleness::isBoundedRead).count();
-        return Verdict.of(violations, "%d reads at %s".formatted(reads, Level.BOUNDED.setting()));
+        byKey.forEach(calls -> firstViolation(calls, level, mustSee).ifPresent(violations::add));
+        return Verdict.of(
+                violations,
+                "%d reads at %s".formatted(readsAt(level, operations).count(), level.setting()));
     }
 
-    private static boolean isBoundedRead(Operation operation) {
-        return operation.isOk() && operation.isRead() && operation.level() == Level.BOUNDED;
+    private static Stream<Operation> readsAt(Level level, List<Operation> operations) {
+        return operations.stream()
+                .filter(operation -> operation.isOk() && operation.isRead() && operation.level() == level);
     }
 
-    private static Optional<String> firstViolation(List<Operation> calls) {
+    private static Optional<String> firstViolation(
+            List<Operation> calls, Level level, BiPredicate<Operation, Operation> mustSee) {
         List<Operation> writes = calls.stream()
                 .filter(operation -> operation.isOk() && VersionOrder.mayWrite(operation))
                 .sorted(Comparator.comparingLong(Operation::returnNanos))
                 .toList();
         BiPredicate<Operation, Operation> misses =
-                SessionGuarantees.isVersioned(calls) ? BoundedStaleness::hasLowerVersion : missesInRegister(writes);
-        return calls.stream()
-                .filter(BoundedStaleness::isBoundedRead)
+                SessionGuarantees.isVersioned(calls) ? Staleness::hasLowerVersion : missesInRegister(writes);
+        return readsAt(level, calls)
                 .flatMap(read -> writes.stream()
-                        .takeWhile(write -> read.callNanos() - write.returnNanos() > Level.BOUND.toNanos())
-                        .filter(write -> misses.test(read, write))
+                        .filter(write -> mustSee.test(read, write) && misses.test(read, write))
                         .map(write -> explain(read, write)))
                 .findFirst();
     }

@@ -7,12 +7,17 @@ import io.meridian.chaos.history.Call;
 import io.meridian.chaos.history.Level;
 import org.junit.jupiter.api.Test;
 
-class BoundedStalenessTest {
+class StalenessTest {
     /** The last instant at which a read may miss a write that was acknowledged at 40. */
     private static final int LIMIT = 40 + (int) Level.BOUND.toNanos();
 
     private static boolean isBroken(HistoryBuilder history) {
-        return BoundedStaleness.check(history.operations()).isBroken();
+        return Staleness.checkBounded(history.operations()).isBroken();
+    }
+
+    /** Odd processes use one region and even ones another, each at its own node. */
+    private static boolean breaksRegion(HistoryBuilder history) {
+        return Staleness.checkRegion(history.operations()).isBroken();
     }
 
     private static HistoryBuilder overwritten() {
@@ -64,5 +69,39 @@ class BoundedStalenessTest {
                 .isFalse();
         assertThat(isBroken(list.range(3, LIMIT + 1, LIMIT + 9, Level.BOUNDED, "a")))
                 .isTrue();
+    }
+
+    @Test
+    void aRegionReadSeesWhatAnotherNodeOfItsRegionHasAcknowledged() {
+        assertThat(breaksRegion(overwritten().read(3, 41, 50, "b", Level.REGION)))
+                .isFalse();
+        assertThat(breaksRegion(overwritten().read(3, 41, 50, "a", Level.REGION)))
+                .isTrue();
+        assertThat(breaksRegion(overwritten().read(3, 41, 50, "nil", Level.REGION)))
+                .isTrue();
+        assertThat(breaksRegion(new HistoryBuilder("c").increment(1, 10, 20, 1).read(3, 21, 30, "nil", Level.REGION)))
+                .isTrue();
+        assertThat(breaksRegion(
+                        new HistoryBuilder("l").append(1, 10, 20, "a", 1).range(3, 21, 30, Level.REGION)))
+                .isTrue();
+    }
+
+    @Test
+    void aRegionReadMayMissConcurrentAndUnknownWritesAndThoseOfOtherRegions() {
+        assertThat(breaksRegion(overwritten().read(3, 39, 50, "a", Level.REGION)))
+                .isFalse();
+        assertThat(breaksRegion(overwritten().unknown(1, 41, new Call.Set("c")).read(3, 900, 910, "b", Level.REGION)))
+                .isFalse();
+        assertThat(breaksRegion(overwritten().read(2, 41, 50, "a", Level.REGION)))
+                .isFalse();
+        assertThat(breaksRegion(overwritten().read(3, 41, 50, "a", Level.SESSION)))
+                .isFalse();
+    }
+
+    @Test
+    void aRegionReadMayNotReturnAnotherRegionsValueThatItsOwnHasOverwritten() {
+        HistoryBuilder history = new HistoryBuilder("r").set(2, 10, 20, "a").set(1, 30, 40, "b");
+
+        assertThat(breaksRegion(history.read(3, 41, 50, "a", Level.REGION))).isTrue();
     }
 }
