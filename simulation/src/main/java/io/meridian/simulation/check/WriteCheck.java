@@ -5,6 +5,7 @@ import io.meridian.chaos.check.ExactlyOnce;
 import io.meridian.chaos.check.Limits;
 import io.meridian.chaos.check.Linearizability;
 import io.meridian.chaos.check.SessionGuarantees;
+import io.meridian.chaos.check.Staleness;
 import io.meridian.chaos.check.Verdict;
 import io.meridian.chaos.history.Operation;
 import io.meridian.chaos.history.Outcome;
@@ -138,6 +139,7 @@ public final class WriteCheck {
                         operation.returnNanos() < cutNanos ? operation : operation.asUnknown("the history ends"))
                 .toList();
         require(SessionGuarantees.check(operations));
+        require(Staleness.checkRegion(operations));
         require(Linearizability.check(operations, SEARCH));
         if (cutNanos == Long.MAX_VALUE) {
             require(ExactlyOnce.check(operations, finalReads));

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** One RESP2 connection. It is unusable after an {@link Answer.Lost}. */
-public final class RespClient implements AutoCloseable {
+public final class RespClient implements CommandClient {
     private final BlockingSocket socket;
     private final Duration timeout;
 
@@ -23,7 +23,7 @@ public final class RespClient implements AutoCloseable {
         this.timeout = timeout;
     }
 
-    /** Sends a command whose words are ASCII. */
+    @Override
     public Answer call(String... words) {
         StringBuilder request = new StringBuilder("*").append(words.length).append("\r\n");
         for (String word : words) {

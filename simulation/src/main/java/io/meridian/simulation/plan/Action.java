@@ -15,6 +15,8 @@ public enum Action {
     CHANGE_MEMBERS(Kind.TOPOLOGY_CHANGE),
     /** Gives some or all votes of a database's group, if it survives a region, to other nodes of the same regions. */
     REPLACE_VOTERS(Kind.TOPOLOGY_CHANGE),
+    /** Sets how many nodes of the target's region have each replica: one, two, three or all. */
+    LIMIT_REPLICAS(Kind.TOPOLOGY_CHANGE),
     SWITCHOVER(Kind.TOPOLOGY_CHANGE),
     /** Changes the regions of a managed database. */
     RELOCATE(Kind.OPERATION),
@@ -57,6 +59,8 @@ public enum Action {
     DAMAGED_REPLICA(Kind.FAULT),
     NODE_PARTITION(Kind.FAULT),
     ONE_WAY_PARTITION(Kind.FAULT),
+    /** The target loses its links to other regions, to its own region, or to one node there. It keeps the others. */
+    PARTIAL_PARTITION(Kind.FAULT),
     REGION_PARTITION(Kind.FAULT),
     /** The target's region crashes, loses power, or is cut off in one or both directions. Nobody fails it over. */
     REGION_OUTAGE(Kind.FAULT),

@@ -8,5 +8,7 @@ public enum Clients {
     TOPICS,
     SEARCH,
     /** Appends to a value that moves and restores send in parts. */
-    LARGE_VALUE
+    LARGE_VALUE,
+    /** Sends each request to another node of a region, without a session token, as behind a balancer. */
+    BALANCED
 }

@@ -114,6 +114,41 @@ public final class RandomPlans {
             Trigger.TARGET_SERVING,
             Trigger.SWEEPING);
 
+    /** The second region has no majority of the voters, unless a step gives it one. */
+    private static final List<List<Integer>> WITH_READ_REGION = List.of(
+            List.of(1, 2),
+            List.of(1, 3),
+            List.of(1, 3),
+            List.of(1, 4),
+            List.of(1, 5),
+            List.of(3, 3),
+            List.of(1, 3, 1),
+            List.of(2, 2, 1));
+
+    /** What changes the replicas that a region reads from. */
+    private static final List<Action> QUORUM_CHANGES = List.of(
+            Action.LIMIT_REPLICAS,
+            Action.LIMIT_REPLICAS,
+            Action.LIMIT_REPLICAS,
+            Action.CHANGE_MEMBERS,
+            Action.SWITCHOVER,
+            Action.MOVE,
+            Action.PLACE_PREFIX);
+
+    /** What leaves some replicas of a region behind the others. */
+    private static final List<Action> QUORUM_FAULTS = List.of(
+            Action.PARTIAL_PARTITION,
+            Action.PARTIAL_PARTITION,
+            Action.PARTIAL_PARTITION,
+            Action.NODE_PARTITION,
+            Action.ONE_WAY_PARTITION,
+            Action.CRASH,
+            Action.RESTART,
+            Action.POWER_LOSS,
+            Action.LOST_DISK,
+            Action.STALL,
+            Action.SLOW_LINK);
+
     private final long seed;
     private final SplittableRandom random;
     private final List<Step> steps = new ArrayList<>();
@@ -132,6 +167,7 @@ public final class RandomPlans {
             case 11 -> Math.floorMod(seed, 32) == 11 ? plans.drawOutage() : plans.drawOutageOfReplacement();
             case 1, 9 -> plans.drawFailoverOfMove();
             case 3 -> plans.drawRestoreOfMove();
+            case 7 -> plans.drawRegionalQuorum();
             case 5, 13 -> plans.drawSplitBrain();
             case 15 -> Math.floorMod(seed, 32) == 15 ? plans.drawRebalancing() : plans.draw();
             default -> plans.draw();
@@ -206,6 +242,27 @@ public final class RandomPlans {
         steps.add(step(Trigger.IDLE, upTo(1_000), Action.REPLACE_VOTERS));
         steps.add(step(Trigger.VOTERS_CHANGING, upTo(400), Action.REGION_OUTAGE));
         return planOf(actions());
+    }
+
+    /** Faults and changes of replicas within one region. Half of the faults outlast the leader's patience. */
+    private Plan drawRegionalQuorum() {
+        List<Integer> nodes = oneOf(WITH_READ_REGION);
+        int machines = nodes.stream().mapToInt(count -> count).sum();
+        database = random.nextInt(2);
+        for (int left = random.nextInt(3, 7); left > 0; left--) {
+            Action action = oneOf(random.nextInt(3) == 0 ? QUORUM_CHANGES : QUORUM_FAULTS);
+            // The remainder of the choice is the number of the machine.
+            int choice = machines * random.nextInt(1_000) + nodes.getFirst() + random.nextInt(nodes.get(1));
+            steps.add(new Step(
+                    Trigger.AT_ONCE,
+                    random.nextInt(5_000),
+                    action,
+                    random.nextInt(6) == 0 ? Target.DATABASE_LEADER : Target.ANY,
+                    database,
+                    choice,
+                    random.nextInt(300, 14_000)));
+        }
+        return planOf(actions(), shapeOf(nodes));
     }
 
     /** The rebalancer, a node that fails in one of its steps for long enough to be replaced, and one more step. */
@@ -416,7 +473,7 @@ public final class RandomPlans {
     }
 
     private boolean isRecovery() {
-        return seed % 2 != 0 && Math.floorMod(seed, 16) != 7;
+        return seed % 2 != 0;
     }
 
     private Shape shapeFor(List<Action> actions) {
@@ -461,6 +518,7 @@ public final class RandomPlans {
     private List<Clients> clientsFor(List<Action> actions) {
         return Stream.of(Clients.values())
                 .filter(kind -> kind == Clients.KEYS
+                        || kind == Clients.BALANCED
                         || (kind == Clients.TOPICS && actions.contains(Action.STALLED_REPAIR))
                         || (kind == Clients.LARGE_VALUE
                                 && steps.stream().anyMatch(step -> step.trigger() == Trigger.PARTLY_LOADED))

@@ -364,6 +364,32 @@ final class Faults {
         return lastUntil(attempt, add(LinkFault.cut(betweenNodes((from, to) -> host.equals(isOutbound ? from : to)))));
     }
 
+    Effect partitionPartly(Attempt attempt) {
+        Host host = attempt.target().host();
+        List<Host> others = cluster.machines().stream()
+                .map(Machine::host)
+                .filter(other -> !other.equals(host))
+                .toList();
+        List<Host> near = others.stream()
+                .filter(other -> other.region().equals(host.region()))
+                .toList();
+        List<Host> lost;
+        if (near.isEmpty() || attempt.random().nextBoolean()) {
+            lost = others.stream().filter(other -> !near.contains(other)).toList();
+        } else {
+            lost = attempt.random().nextBoolean() ? near : List.of(attempt.oneOf(near));
+        }
+        announce(
+                attempt,
+                host.name() + " is cut off from "
+                        + lost.stream().map(Host::name).toList(),
+                host.region());
+        return lastUntil(
+                attempt,
+                add(LinkFault.cut((from, to) ->
+                        (from.equals(host) && lost.contains(to)) || (to.equals(host) && lost.contains(from)))));
+    }
+
     /** Cuts a region off, or only from one other. */
     Effect partitionRegion(Attempt attempt) {
         String region = attempt.target().region();

@@ -257,6 +257,7 @@ public final class Steps {
             case CHANGE_MEMBERS -> topology.changeMembers(attempt);
             case REPLACE_VOTERS -> topology.replaceVoters(attempt);
             case REBALANCE -> topology.rebalance(attempt);
+            case LIMIT_REPLICAS -> topology.limitReplicas(attempt);
             case SWITCHOVER -> topology.switchOver(attempt);
             case CHANGE_SURVIVAL -> managed.changeSurvival(attempt);
             case RELOCATE -> managed.relocate(attempt);
@@ -295,6 +296,7 @@ public final class Steps {
             case DAMAGED_SLEEP_FILE -> faults.damageSleepFile(attempt, admin);
             case NODE_PARTITION -> faults.partitionNode(attempt);
             case ONE_WAY_PARTITION -> faults.partitionOneWay(attempt);
+            case PARTIAL_PARTITION -> faults.partitionPartly(attempt);
             case REGION_PARTITION -> faults.partitionRegion(attempt);
             case REGION_OUTAGE -> new OutageStep(plan, cluster, activities, faults).perform(attempt);
             case SLOW_LINK -> faults.slowDownLink(attempt);

@@ -150,6 +150,13 @@ final class TopologySteps {
         };
     }
 
+    Effect limitReplicas(Attempt attempt) {
+        String count = attempt.oneOf(List.of("1", "2", "3", "all"));
+        return run(
+                attempt,
+                "limit-replicas count=" + count + " region=" + attempt.target().region());
+    }
+
     private Effect addNode(Attempt attempt, String region, boolean votes) {
         Machine added = cluster.addMachine(region);
         added.enable();

@@ -11,7 +11,10 @@ import io.meridian.chaos.history.Recorder;
 import io.meridian.chaos.history.Result;
 import io.meridian.simulation.check.History;
 import io.meridian.simulation.check.Write;
+import io.meridian.simulation.client.CommandClient;
+import io.meridian.simulation.client.Http;
 import io.meridian.simulation.client.RespClient;
+import io.meridian.simulation.client.RestClient;
 import io.meridian.simulation.cluster.Cluster;
 import io.meridian.simulation.cluster.Database;
 import io.meridian.simulation.cluster.Machine;
@@ -30,28 +33,53 @@ final class Session implements AutoCloseable {
     private final History history;
     private final Database database;
     private final Machine node;
-    private final RespClient client;
+    private final CommandClient client;
     private final int number;
     private final Level level;
     private final List<String> written = new ArrayList<>();
-    private Answer last = Answer.NIL;
+    private Answer last = new Answer.Value("OK");
 
     /** Whether the session is set up and outside a transaction. */
     private boolean isReady;
 
     Session(Cluster cluster, History history, Database database, Machine node, Level level, Duration timeout)
             throws ConnectException {
+        this(
+                cluster,
+                history,
+                database,
+                node,
+                level,
+                new RespClient(cluster.network(), node.address(Machine.RESP_PORT), timeout));
+        if (call("AUTH", database.token()) instanceof Answer.Value) {
+            var _ = call("MERIDIAN", "CONSISTENCY", level.setting());
+        }
+        isReady = isHealthy();
+    }
+
+    private Session(
+            Cluster cluster, History history, Database database, Machine node, Level level, CommandClient client) {
         this.scheduler = cluster.scheduler();
         this.history = history;
         this.database = database;
         this.node = node;
         this.level = level;
         this.number = history.nextSession();
-        this.client = new RespClient(cluster.network(), node.address(Machine.RESP_PORT), timeout);
-        if (call("AUTH", database.token()) instanceof Answer.Value) {
-            var _ = call("MERIDIAN", "CONSISTENCY", level.setting());
-        }
-        isReady = isHealthy();
+        this.client = client;
+    }
+
+    /** A session for a single command. */
+    static Session overRest(
+            Cluster cluster, History history, Database database, Machine node, Level level, Duration timeout) {
+        List<String> headers =
+                List.of("Authorization: Bearer " + database.token(), "Meridian-Consistency: " + level.setting());
+        return new Session(
+                cluster,
+                history,
+                database,
+                node,
+                level,
+                new RestClient(new Http(cluster.network()), node.address(Machine.REST_PORT), headers, timeout));
     }
 
     Answer call(String... words) {

@@ -68,6 +68,11 @@ public final class Workload {
                                         random.nextBoolean() ? Level.SESSION : Level.LINEARIZABLE,
                                         session -> Documents.use(session, history, random)));
                     case LARGE_VALUE -> repeat(database, () -> appendToLargeValue(database));
+                    case BALANCED -> {
+                        Balancer balancer = new Balancer(cluster, history, database, random);
+                        repeat(database, balancer::appendAndRead);
+                        repeat(database, balancer::appendAndRead);
+                    }
                     case QUEUE -> repeat(database, () -> publish(database));
                 }
             }
