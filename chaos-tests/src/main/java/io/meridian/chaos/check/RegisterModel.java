@@ -49,17 +49,23 @@ public final class RegisterModel implements Model<Result> {
     }
 
     /**
-     * Drops unknown writes whose value nobody read, since they can always be ordered last.
+     * Drops unknown writes whose value nobody read or expected, since they can always be ordered last.
      *
-     * <p>They are kept if the history has a compare-and-set, whose failure such a write could explain.
+     * <p>They are kept if a compare-and-set found another value, which such a write could explain.
      */
     @Override
     public List<Operation> relevant(List<Operation> operations) {
-        if (hasCompareAndSet(operations)) {
-            return operations;
-        }
         Set<Result> seen = new HashSet<>();
-        operations.stream().filter(Operation::isOk).filter(Operation::isRead).forEach(read -> seen.add(read.result()));
+        for (Operation operation : operations) {
+            if (operation.call() instanceof Call.CompareAndSet cas) {
+                if (operation.result().equals(new Result.Count(0))) {
+                    return operations;
+                }
+                seen.add(new Result.Text(cas.expected()));
+            } else if (operation.isOk() && operation.isRead()) {
+                seen.add(operation.result());
+            }
+        }
         return operations.stream()
                 .filter(operation -> !(operation.isUnknown()
                         && operation.call() instanceof Call.Set set

@@ -135,6 +135,17 @@ class LinearizabilityTest {
     }
 
     @Test
+    void unknownWritesThatNobodyExpectedAreLeftOutOfTheSearch() {
+        HistoryBuilder history = register();
+        for (int i = 0; i < 60; i++) {
+            history.unknown(10 + i, 0, new Call.Set("x" + i));
+        }
+
+        holds(history.cas(1, 2, 3, "x7", "b", true).set(1, 4, 5, "c").set(1, 6, 7, "d"));
+        broken(history.get(1, 8, 9, "b"));
+    }
+
+    @Test
     void counterCountsEachIncrementOnce() {
         holds(counter().increment(1, 0, 5, 2).increment(2, 0, 5, 1).get(1, 6, 7, "2"));
         assertThat(broken(counter().increment(1, 0, 5, 1).increment(2, 0, 5, 1)))
