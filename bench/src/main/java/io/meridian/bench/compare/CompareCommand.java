@@ -10,6 +10,7 @@ import io.meridian.bench.compare.plan.Row;
 import io.meridian.bench.compare.report.BarChart;
 import io.meridian.bench.compare.report.BesideReport;
 import io.meridian.bench.compare.report.ComparisonReport;
+import io.meridian.bench.compare.report.NodesReport;
 import io.meridian.bench.compare.report.Report;
 import io.meridian.bench.compare.stage.Comparison;
 import io.meridian.bench.compare.stage.RedisPeer;
@@ -35,6 +36,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -62,6 +64,8 @@ import picocli.CommandLine.Spec;
 public final class CompareCommand implements Callable<Integer> {
     private static final List<String> ALL_PEERS = List.of("redis", "valkey", "etcd");
 
+    private static final int TURNS = 7;
+
     @Spec
     private CommandSpec spec;
 
@@ -70,6 +74,13 @@ public final class CompareCommand implements Callable<Integer> {
             defaultValue = "3",
             description = "How often all systems are started and measured. Default: 3.")
     private int rounds;
+
+    @Option(
+            names = "--turns",
+            defaultValue = "" + TURNS,
+            description =
+                    "Number of measured turns of each load in a round, with --in-turns. Default: ${DEFAULT-VALUE}.")
+    private int turns;
 
     @Option(names = "--seconds", defaultValue = "5", description = "Duration of each measurement. Default: 5.")
     private int seconds;
@@ -161,6 +172,20 @@ public final class CompareCommand implements Callable<Integer> {
                     + "between its markers if it exists.")
     private @Nullable Path summary;
 
+    @Option(
+            names = "--nodes-table",
+            paramLabel = "FILE",
+            description = "Also write the rows of the group nodes to a file, between its markers: one table, with "
+                    + "clients on all nodes, at the followers and at the leader.")
+    private @Nullable Path nodesTable;
+
+    @Option(
+            names = "--readme",
+            paramLabel = "FILE",
+            description = "Also write the main rows of the group nodes to a file, between its markers: a short "
+                    + "table, with clients on all nodes.")
+    private @Nullable Path readme;
+
     @Option(names = "--chart", paramLabel = "FILE", description = "Also write the results as an SVG bar chart.")
     private @Nullable Path chart;
 
@@ -222,6 +247,13 @@ public final class CompareCommand implements Callable<Integer> {
         if (summary != null) {
             MarkedSection.write(summary, new Report(plan, recorder.figures(), recorder.failures()).summary(heading));
         }
+        NodesReport nodes = new NodesReport(plan, recorder.figures());
+        if (nodesTable != null) {
+            MarkedSection.write(nodesTable, NodesReport.SECTION, nodes.manual(heading));
+        }
+        if (readme != null) {
+            MarkedSection.write(readme, NodesReport.SECTION, nodes.readme(recorder.validity(rounds)));
+        }
         if (chart != null) {
             List<String> caption = Stream.of(hardware, recorder.validity(rounds), sizeWarning(plan))
                     .map(line -> line.replace("**", "").strip())
@@ -243,10 +275,14 @@ public final class CompareCommand implements Callable<Integer> {
         spec.commandLine().getOut().flush();
     }
 
-    private Plan plan() {
-        if (rounds < 1 || seconds < 1 || warmUp < 1 || threads.stream().anyMatch(count -> count < 1)) {
+    private void requireValidOptions() {
+        if (rounds < 1
+                || turns < 1
+                || seconds < 1
+                || warmUp < 1
+                || threads.stream().anyMatch(count -> count < 1)) {
             throw new ParameterException(
-                    spec.commandLine(), "--rounds, --seconds, --warm-up and --threads must be at least 1");
+                    spec.commandLine(), "--rounds, --turns, --seconds, --warm-up and --threads must be at least 1");
         }
         if (largeRounds < 1 || tailSeconds < 1) {
             throw new ParameterException(spec.commandLine(), "--large-rounds and --tail-seconds must be at least 1");
@@ -259,10 +295,16 @@ public final class CompareCommand implements Callable<Integer> {
         if (isInTurns && beside != null) {
             throw new ParameterException(spec.commandLine(), "--beside always takes turns; omit --in-turns");
         }
-        if (beside != null && (summary != null || chart != null || !peers.isEmpty())) {
+        if (beside != null
+                && (Stream.of(summary, nodesTable, readme, chart).anyMatch(Objects::nonNull) || !peers.isEmpty())) {
             throw new ParameterException(
-                    spec.commandLine(), "--beside cannot be combined with --summary, --chart or --peers");
+                    spec.commandLine(),
+                    "--beside cannot be combined with --summary, --nodes-table, --readme, --chart or --peers");
         }
+    }
+
+    private Plan plan() {
+        requireValidOptions();
         Set<Peer> selected = selectedPeers();
         List<Row> rows = rows();
         if (rows.stream().allMatch(row -> row.claims(selected).isEmpty())) {
@@ -280,6 +322,7 @@ public final class CompareCommand implements Callable<Integer> {
                 rows,
                 selected,
                 rounds,
+                turns,
                 Duration.ofSeconds(seconds),
                 Duration.ofSeconds(warmUp),
                 new LargeLoads(largeKeys, largeRounds, Duration.ofSeconds(tailSeconds)),
@@ -371,7 +414,9 @@ public final class CompareCommand implements Callable<Integer> {
                 .distinct()
                 .forEach(programs::add);
         if (wanted.stream()
-                .anyMatch(key -> key.load().request().isPresent() || key.load().isOfColdStart())) {
+                .anyMatch(
+                        key -> (key.load().request().isPresent() && !key.load().isReplayed())
+                                || key.load().isOfColdStart())) {
             programs.add("redis-benchmark");
         }
         if (wanted.stream().anyMatch(key -> key.peer() == Peer.ETCD)) {
@@ -409,7 +454,7 @@ public final class CompareCommand implements Callable<Integer> {
                                 + " measurement.",
                         LocalDate.now(ZoneOffset.UTC),
                         plan.earlier().isEmpty() ? "" : " --beside FOLDER",
-                        isInTurns ? " --in-turns" : "",
+                        isInTurns ? " --in-turns" + (turns == TURNS ? "" : " --turns " + turns) : "",
                         wantsOwnCores ? " --own-cores" : "",
                         rounds,
                         seconds,

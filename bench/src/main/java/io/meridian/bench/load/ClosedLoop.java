@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** A single-threaded load generator for operations whose requests depend on earlier replies. */
 public final class ClosedLoop {
     private static final int MESSAGE_BYTES_MAX = 64 << 10;
+    private static final long IDLE_MILLIS = 2;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** The operations of one connection. Replies are raw, in ISO 8859-1. */
@@ -29,6 +30,14 @@ public final class ClosedLoop {
 
         /** The next request, or null if the operation is complete; throws IOException for an unexpected reply. */
         byte @Nullable [] after(String reply) throws IOException;
+
+        /** The number of commands in the latest request; {@link #after} gets all their replies together. */
+        default int commands() {
+            return 1;
+        }
+
+        /** Runs on one of the clients whenever none has had a reply for two milliseconds. */
+        default void idle() throws IOException {}
 
         /** What the report should say about this connection's work so far. */
         default Optional<String> remark() {
@@ -49,13 +58,20 @@ public final class ClosedLoop {
     /** Runs a connection for each client, and completes their last operations. The result counts operations. */
     public static Result run(Target target, Framing framing, List<Operations> clients, Duration time)
             throws IOException {
-        return new ClosedLoop(framing).run(target, clients, time);
+        return run(List.of(target), framing, clients, time);
     }
 
-    private Result run(Target target, List<Operations> clients, Duration time) throws IOException {
+    /** The same, with the clients divided evenly among the targets. */
+    public static Result run(List<Target> targets, Framing framing, List<Operations> clients, Duration time)
+            throws IOException {
+        return new ClosedLoop(framing).run(targets, clients, time);
+    }
+
+    private Result run(List<Target> targets, List<Operations> clients, Duration time) throws IOException {
         List<Connection> connections = new ArrayList<>();
         try (Selector selector = Selector.open()) {
             for (Operations operations : clients) {
+                Target target = targets.get(connections.size() % targets.size());
                 SocketChannel channel = SocketChannel.open(target.address());
                 connections.add(new Connection(channel, operations));
                 channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
@@ -68,8 +84,11 @@ public final class ClosedLoop {
                 connection.begin(started);
             }
             while (active > 0) {
-                if (selector.select(TIMEOUT.toMillis()) == 0) {
-                    throw new IOException("no reply for " + TIMEOUT.toSeconds() + " s");
+                for (long waited = 0; selector.select(IDLE_MILLIS) == 0; waited += IDLE_MILLIS) {
+                    if (waited > TIMEOUT.toMillis()) {
+                        throw new IOException("no reply for " + TIMEOUT.toSeconds() + " s");
+                    }
+                    clients.getFirst().idle();
                 }
                 for (SelectionKey key : selector.selectedKeys()) {
                     ((Connection) key.attachment()).read();
@@ -118,7 +137,7 @@ public final class ClosedLoop {
             }
             String part = new String(in.array(), 0, in.position(), StandardCharsets.ISO_8859_1);
             received = received.isEmpty() ? part : received + part;
-            if (!framing.isComplete(received)) {
+            if (!framing.isComplete(received, operations.commands())) {
                 return;
             }
             byte[] next = operations.after(received);

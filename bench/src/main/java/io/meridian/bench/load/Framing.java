@@ -15,14 +15,14 @@ public enum Framing {
         return reply.startsWith("$") && reply.length() == start + value.length() + 2 && reply.startsWith(value, start);
     }
 
-    /** Whether the text holds a whole reply; throws IOException for an error. */
-    boolean isComplete(String text) throws IOException {
-        return this == RESP ? isCompleteResp(text) : isCompleteHttp(text);
+    /** Whether the text holds this many whole replies, which is one for HTTP; throws IOException for an error. */
+    boolean isComplete(String text, int replies) throws IOException {
+        return this == RESP ? isCompleteResp(text, replies) : isCompleteHttp(text);
     }
 
-    private static boolean isCompleteResp(String text) throws IOException {
+    private static boolean isCompleteResp(String text, int replies) throws IOException {
         int at = 0;
-        for (int open = 1; open > 0; open--) {
+        for (int open = replies; open > 0; open--) {
             int start = at;
             int end = text.indexOf('\r', start);
             if (end < 0) {

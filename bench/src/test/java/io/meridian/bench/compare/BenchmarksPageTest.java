@@ -30,6 +30,9 @@ class BenchmarksPageTest {
     @CsvSource({
         "docs/benchmarks.md,       measured",
         "bench/results/compare.md, measured",
+        "README.md,                nodes",
+        "docs/benchmarks.md,       nodes",
+        "bench/results/nodes.md,   measured",
         "bench/results/scale.md,   measured",
         "bench/results/huge.md,    huge",
         "bench/results/tenants.md, tenants",
@@ -48,14 +51,16 @@ class BenchmarksPageTest {
 
     @Test
     void theSummaryAndTheRawTablesComeFromOneRun() throws IOException {
-        assertThat(heading("docs/benchmarks.md"))
+        assertThat(heading("docs/benchmarks.md", MarkedSection.BEGIN))
                 .contains("Measured on")
-                .isEqualTo(heading("bench/results/compare.md"));
+                .isEqualTo(heading("bench/results/compare.md", MarkedSection.BEGIN));
+        assertThat(heading("docs/benchmarks.md", "<!-- nodes: begin -->"))
+                .isEqualTo(heading("bench/results/nodes.md", MarkedSection.BEGIN));
     }
 
-    private static String heading(String file) throws IOException {
+    private static String heading(String file, String marker) throws IOException {
         String page = Files.readString(ROOT.resolve(file));
-        return page.substring(page.indexOf(MarkedSection.BEGIN) + MarkedSection.BEGIN.length())
+        return page.substring(page.indexOf(marker) + marker.length())
                 .strip()
                 .lines()
                 .findFirst()

@@ -19,9 +19,11 @@ class CompareCommandTest {
     /** The launcher runs this check before it installs anything or builds the AOT cache. */
     @ParameterizedTest
     @CsvSource({
-        "--only,    all, unknown row all; the rows are limiter",
+        "--only,    all, unknown row all; the rows are get-nodes",
         "--rounds,  0,   must be at least 1",
         "--rounds,  x,   Invalid value for option",
+        "--turns,   0,   must be at least 1",
+        "--beside=old, --readme=page.md, cannot be combined",
         "--threads, 0,   must be at least 1",
         "--large-keys, 9999, must be at least 10000",
         "--large-rounds, 0, must be at least 1",

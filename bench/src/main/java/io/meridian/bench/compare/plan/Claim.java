@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.bench.compare.plan;
 
+import io.meridian.bench.compare.workload.Clients;
 import io.meridian.bench.compare.workload.FigureKey;
 import io.meridian.bench.compare.workload.Load;
 import io.meridian.bench.compare.workload.Peer;
@@ -68,6 +69,26 @@ public record Claim(
     /** A claim against Valkey with two replicas. */
     static Claim againstReplicas(Load load, double required, double goal) {
         return atLeast(load.of(Peer.MERIDIAN), load.of(Peer.VALKEY_REPLICATED), required, goal);
+    }
+
+    /** Claims for a replayed read, wherever its clients are, against a replayed load on one Valkey. */
+    static List<Claim> readAtEachNode(Load load, Load ofValkey, double required, double goal) {
+        return Stream.of(Clients.values())
+                .map(clients -> atLeast(
+                        load.of(Peer.MERIDIAN).with(clients), ofValkey.of(Peer.VALKEY_EVERYSEC), required, goal))
+                .toList();
+    }
+
+    /** Claims for a replayed load with clients on all nodes, and with clients at the followers. */
+    static List<Claim> forwarded(Load load, FigureKey reference, double required, double goal) {
+        return Stream.of(Clients.ALL_NODES, Clients.FOLLOWERS)
+                .map(clients -> atLeast(load.of(Peer.MERIDIAN).with(clients), reference, required, goal))
+                .toList();
+    }
+
+    /** The same against Valkey with {@code WAITAOF}, which like Meridian syncs each write twice before it answers. */
+    static List<Claim> againstWaitAof(Load load, Load ofValkey) {
+        return forwarded(load, ofValkey.of(Peer.VALKEY_WAITAOF), 0.5, 1.0);
     }
 
     /** The figures that this claim needs. */

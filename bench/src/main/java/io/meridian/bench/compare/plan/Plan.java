@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * @param rows the rows of the table
  * @param peers the systems to measure; claims about any other system are skipped
  * @param rounds the number of measurements of each figure
+ * @param turns the number of measured turns of each figure in a round, if systems take turns
  * @param time the duration of one measurement
  * @param warmUp the minimum warm-up of each load
  * @param large the settings of the loads with millions of keys
@@ -36,6 +37,7 @@ public record Plan(
         List<Row> rows,
         Set<Peer> peers,
         int rounds,
+        int turns,
         Duration time,
         Duration warmUp,
         LargeLoads large,
@@ -93,7 +95,8 @@ public record Plan(
     public Set<FigureKey> wanted() {
         Stream<FigureKey> wanted = earlier.isEmpty()
                 ? keys()
-                : loads().stream().flatMap(load -> Stream.of(load.of(Peer.MERIDIAN), load.of(Peer.EARLIER)));
+                : keys().filter(key -> key.peer() == Peer.MERIDIAN)
+                        .flatMap(key -> Stream.of(key, key.of(Peer.EARLIER)));
         return wanted.collect(Collectors.toCollection(LinkedHashSet::new));
     }
 

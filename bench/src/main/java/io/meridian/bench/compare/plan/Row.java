@@ -19,17 +19,66 @@ import java.util.stream.Stream;
 
 /** The rows of the table, each with its performance claims. */
 public enum Row {
-    LIMITER("limiter", "a rate limiter script", Claim.againstReplicas(Load.LIMITER, 0.4, 1.0)),
-    RATELIMIT("ratelimit", "`@upstash/ratelimit` over RESP", Claim.againstReplicas(Load.SLIDING_WINDOW, 0.4, 1.0)),
+    GET_NODES("get-nodes", "`GET`", Claim.readAtEachNode(Load.GET_DEFAULT, Load.GET_DEFAULT, 0.4, 0.7)),
+    GET_P16_NODES(
+            "get-p16-nodes",
+            "`GET`, pipeline 16",
+            Claim.readAtEachNode(Load.GET_DEFAULT_PIPELINED, Load.GET_DEFAULT_PIPELINED, 0.4, 0.7)),
+    GET_LINEARIZABLE_NODES(
+            "get-linearizable-nodes",
+            "`GET` at `linearizable`",
+            Claim.readAtEachNode(Load.GET_LINEARIZABLE_OWN, Load.GET_DEFAULT, 0.4, 0.7)),
+    GET_EVENTUAL_NODES(
+            "get-eventual-nodes",
+            "`GET` at `eventual`",
+            Claim.readAtEachNode(Load.GET_EVENTUAL_OWN, Load.GET_DEFAULT, 0.8, 1.1)),
+    GET_EVENTUAL_P16_NODES(
+            "get-eventual-p16-nodes",
+            "`GET` at `eventual`, pipeline 16",
+            Claim.readAtEachNode(Load.GET_EVENTUAL_PIPELINED_OWN, Load.GET_DEFAULT_PIPELINED, 0.6, 1.3)),
+    SET_NODES(
+            "set-nodes",
+            "`SET`",
+            Claim.forwarded(Load.SET_OWN, Load.SET_OWN.of(Peer.VALKEY_REPLICATED), 0.4, 0.8),
+            Claim.againstWaitAof(Load.SET_OWN, Load.SET_OWN),
+            Claim.againstReplicas(Load.SET_OWN, 0.4, 1.1)),
+    LIMITER(
+            "limiter",
+            "a rate limiter script",
+            Claim.forwarded(Load.LIMITER, Load.LIMITER.of(Peer.VALKEY_REPLICATED), 0.4, 0.65),
+            Claim.againstWaitAof(Load.LIMITER, Load.LIMITER),
+            Claim.againstReplicas(Load.LIMITER, 0.4, 1.0)),
+    RATELIMIT(
+            "ratelimit",
+            "`@upstash/ratelimit` over RESP",
+            Claim.againstWaitAof(Load.SLIDING_WINDOW, Load.SLIDING_WINDOW),
+            Claim.againstReplicas(Load.SLIDING_WINDOW, 0.4, 1.0)),
     RATELIMIT_REST(
             "ratelimit-rest",
             "`@upstash/ratelimit` over REST (Valkey: RESP)",
+            Claim.againstWaitAof(Load.SLIDING_WINDOW_REST, Load.SLIDING_WINDOW),
             Claim.atLeast(
                     Load.SLIDING_WINDOW_REST.of(MERIDIAN), Load.SLIDING_WINDOW.of(Peer.VALKEY_REPLICATED), 0.3, 0.8)),
-    SESSIONS("sessions", "a session store, page views", Claim.againstReplicas(Load.SESSIONS, 0.4, 1.0)),
-    LEADERBOARD("leaderboard", "a leaderboard, `ZINCRBY`", Claim.againstReplicas(Load.LEADERBOARD, 0.4, 1.0)),
-    BULLMQ("bullmq", "BullMQ, jobs", Claim.againstReplicas(Load.BULLMQ, 0.4, 1.0)),
-    CACHE("cache", "a cache under eviction, lookups", Claim.againstReplicas(Load.CACHE, 0.4, 1.0)),
+    SESSIONS(
+            "sessions",
+            "a session store, page views",
+            Claim.againstWaitAof(Load.SESSIONS, Load.SESSIONS),
+            Claim.againstReplicas(Load.SESSIONS, 0.4, 1.0)),
+    LEADERBOARD(
+            "leaderboard",
+            "a leaderboard, `ZINCRBY`",
+            Claim.againstWaitAof(Load.LEADERBOARD, Load.LEADERBOARD),
+            Claim.againstReplicas(Load.LEADERBOARD, 0.4, 1.0)),
+    BULLMQ(
+            "bullmq",
+            "BullMQ, jobs",
+            Claim.againstWaitAof(Load.BULLMQ, Load.BULLMQ),
+            Claim.againstReplicas(Load.BULLMQ, 0.4, 1.0)),
+    CACHE(
+            "cache",
+            "a cache under eviction, lookups",
+            Claim.againstWaitAof(Load.CACHE, Load.CACHE),
+            Claim.againstReplicas(Load.CACHE, 0.4, 1.0)),
     GET("get", "GET (`eventual`), 50 connections", Claim.againstRedis(Load.GET, 0.8, 1.1)),
     GET_P16(
             "get-p16",
@@ -197,6 +246,9 @@ public enum Row {
     private static final Map<String, List<Row>> GROUPS = Map.of(
             HEADLINE,
             List.of(
+                    GET_NODES,
+                    GET_P16_NODES,
+                    SET_NODES,
                     TAIL_1M_P99,
                     TAIL_1M_P999,
                     TAIL_10M_P99,
@@ -216,6 +268,8 @@ public enum Row {
                     HUGE_KEYS,
                     HUGE_SUNIONSTORE,
                     HUGE_SPOP),
+            "nodes",
+            List.copyOf(EnumSet.range(GET_NODES, CACHE)),
             "applications",
             List.copyOf(EnumSet.range(LIMITER, CACHE)),
             "tail",
@@ -239,6 +293,10 @@ public enum Row {
 
     Row(String optionName, String title, Claim... claims) {
         this(optionName, title, List.of(claims));
+    }
+
+    Row(String optionName, String title, List<Claim> first, List<Claim> second, Claim last) {
+        this(optionName, title, Stream.concat(first.stream(), second.stream()).toList(), last);
     }
 
     Row(String optionName, String title, List<Claim> claims, Claim... more) {

@@ -69,11 +69,13 @@ public final class BarChart {
     /** Returns Meridian's bar, then one for each reference. */
     private static List<Bar> bars(List<Claim> claims, Map<FigureKey, Figure> figures) {
         List<Bar> bars = new ArrayList<>();
+        FigureKey subject = claims.getFirst().subject();
         bars.add(new Bar(
-                Peer.MERIDIAN.title(),
-                Objects.requireNonNull(figures.get(claims.getFirst().subject()))));
-        for (Claim claim : claims) {
-            FigureKey key = claim.reference().orElseThrow();
+                Peer.MERIDIAN.title() + subject.clients().suffix(), Objects.requireNonNull(figures.get(subject))));
+        for (FigureKey key : claims.stream()
+                .flatMap(claim -> claim.reference().stream())
+                .distinct()
+                .toList()) {
             String label = key.peer() == Peer.MERIDIAN
                     ? "Meridian, baseline load"
                     : key.peer().title();

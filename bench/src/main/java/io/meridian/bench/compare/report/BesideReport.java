@@ -6,17 +6,15 @@ import io.meridian.bench.compare.measure.Figure;
 import io.meridian.bench.compare.measure.Sample;
 import io.meridian.bench.compare.plan.Plan;
 import io.meridian.bench.compare.workload.FigureKey;
-import io.meridian.bench.compare.workload.Load;
 import io.meridian.bench.compare.workload.Peer;
 import io.meridian.bench.compare.workload.Unit;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
 /** The report that compares this build with an earlier one, load by load. */
 public final class BesideReport implements ComparisonReport {
-    private final List<PairedFigures> loads = new ArrayList<>();
+    private final Map<FigureKey, PairedFigures> loads = new LinkedHashMap<>();
     private final Map<FigureKey, Figure> figures;
     private final Map<FigureKey, Failure> failures;
     private final boolean isComplete;
@@ -25,11 +23,13 @@ public final class BesideReport implements ComparisonReport {
         this.figures = figures;
         this.failures = failures;
         boolean complete = failures.isEmpty();
-        for (Load load : plan.loads()) {
-            Figure now = figures.get(load.of(Peer.MERIDIAN));
-            Figure earlier = figures.get(load.of(Peer.EARLIER));
+        for (FigureKey key : plan.wanted().stream()
+                .filter(each -> each.peer() == Peer.MERIDIAN)
+                .toList()) {
+            Figure now = figures.get(key);
+            Figure earlier = figures.get(key.of(Peer.EARLIER));
             if (now != null && earlier != null) {
-                loads.add(new PairedFigures(load, now, earlier));
+                loads.put(key, new PairedFigures(key.load(), now, earlier));
             } else {
                 complete = false;
             }
@@ -48,16 +48,16 @@ public final class BesideReport implements ComparisonReport {
             | load | now | earlier | ratio | | CPU now | earlier | ratio |
             |---|---|---|---|---|---|---|---|
             """);
-        loads.forEach(pairs -> text.append(line(pairs)));
+        loads.forEach((key, pairs) -> text.append(line(key, pairs)));
         failures.forEach((key, failure) -> text.append("\n* ").append(failure.line(key, figures.get(key))));
         return text.toString();
     }
 
-    private static String line(PairedFigures pairs) {
+    private static String line(FigureKey key, PairedFigures pairs) {
         Unit unit = pairs.load().unit();
         return "| %s | %s | %s | %s | %s | %s | %s | %s |%n"
                 .formatted(
-                        pairs.load().title(),
+                        pairs.load().title() + key.clients().suffix(),
                         unit.text(pairs.now().median()),
                         unit.text(pairs.earlier().median()),
                         text(pairs.ratio()),
@@ -87,6 +87,6 @@ public final class BesideReport implements ComparisonReport {
 
     @Override
     public boolean passes() {
-        return isComplete && loads.stream().noneMatch(pairs -> pairs.verdict() == PairedFigures.Verdict.WORSE);
+        return isComplete && loads.values().stream().noneMatch(pairs -> pairs.verdict() == PairedFigures.Verdict.WORSE);
     }
 }

@@ -102,7 +102,7 @@ public final class Report implements ComparisonReport {
                                 ? key.load().title()
                                 : key.peer().title()) + " " + measured.apply(key))
                 .orElse("");
-        return measured.apply(claim.subject()) + " | " + reference;
+        return measured.apply(claim.subject()) + claim.subject().clients().suffix() + " | " + reference;
     }
 
     /** Says which system is ahead; empty for a tie, or unless the reference is another system. */
@@ -124,7 +124,7 @@ public final class Report implements ComparisonReport {
                 .orElse("**" + NOT_MEASURED + "**");
     }
 
-    private Optional<Claim.Verdict> verdict(Claim claim) {
+    Optional<Claim.Verdict> verdict(Claim claim) {
         return checkedValue(claim).stream().mapToObj(claim::verdict).findAny();
     }
 

@@ -54,8 +54,8 @@ final class BesideStage implements Stage {
 
     @Override
     public Set<FigureKey> offers() {
-        return RegionTrials.loads(setup).stream()
-                .flatMap(load -> builds.stream().map(build -> load.of(build.peer())))
+        return builds.stream()
+                .flatMap(build -> RegionTrials.figures(setup, build.peer()).stream())
                 .collect(Collectors.toSet());
     }
 
@@ -66,9 +66,9 @@ final class BesideStage implements Stage {
         try (MeridianRegion first = start(order.getFirst(), folder);
                 MeridianRegion second = start(order.getLast(), folder)) {
             List<Side> sides = List.of(side(order.getFirst(), first, folder), side(order.getLast(), second, folder));
-            for (Load load : RegionTrials.loads(setup)) {
-                if (recorder.wants(load.of(plan.build().peer()))) {
-                    measure(recorder, load, sides);
+            for (FigureKey key : RegionTrials.figures(setup, plan.build().peer())) {
+                if (recorder.wants(key)) {
+                    measure(recorder, key, sides);
                 }
             }
             if (!plan.javaOpts().isEmpty()) {
@@ -86,13 +86,14 @@ final class BesideStage implements Stage {
         return new Side(build, region, new RegionTrials(region, folder, plan));
     }
 
-    private void measure(Recorder recorder, Load load, List<Side> sides) throws InterruptedException {
+    private void measure(Recorder recorder, FigureKey key, List<Side> sides) throws InterruptedException {
+        Load load = key.load();
         Side current = sides.getFirst();
         try {
             List<Turn> turns = new ArrayList<>();
             for (Side side : sides) {
                 current = side;
-                Trial trial = side.trials.of(load);
+                Trial trial = side.trials.of(load, key.clients());
                 Recorder.warmUp(trial, load, side.region.pids(), plan);
                 turns.add(new Turn(side, trial.settled()));
             }
@@ -105,11 +106,11 @@ final class BesideStage implements Stage {
                 }
                 // Record both samples or neither, so that the pairs stay aligned.
                 for (int i = 0; i < samples.size(); i++) {
-                    recorder.add(load.of(order.get(i).side.build.peer()), samples.get(i));
+                    recorder.add(key.of(order.get(i).side.build.peer()), samples.get(i));
                 }
             }
         } catch (IOException | IllegalStateException e) {
-            recorder.fail(load.of(current.build.peer()), e);
+            recorder.fail(key.of(current.build.peer()), e);
         }
     }
 }

@@ -67,7 +67,8 @@ final class EtcdStage extends LoadStage {
         }
 
         @Override
-        public Trial of(Load wanted) {
+        public Trial of(FigureKey key) {
+            Load wanted = key.load();
             return switch (wanted) {
                 case SET -> best((load, until) -> load.put(Workload.CLIENTS, until));
                 case SET_ALONE ->

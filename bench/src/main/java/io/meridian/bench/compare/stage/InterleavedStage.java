@@ -21,12 +21,6 @@ import java.util.stream.Collectors;
  * equally, so their ratios hold.
  */
 final class InterleavedStage implements Stage {
-    /**
-     * The number of measured turns per load. One unmeasured turn comes first, because a JVM recompiles when loads are
-     * mixed.
-     */
-    static final int PASSES = 7;
-
     private final String name;
     private final Plan plan;
     private final List<LoadStage> systems;
@@ -85,7 +79,7 @@ final class InterleavedStage implements Stage {
         for (FigureKey key : keys) {
             try {
                 recorder.announceWarmUp(key);
-                Trial trial = system.of(key.load());
+                Trial trial = system.of(key);
                 Recorder.warmUp(trial, key.load(), system.pids(), plan);
                 turns.add(new Turn(key, system.pids(), trial.settled()));
             } catch (IOException | IllegalStateException e) {
@@ -98,7 +92,8 @@ final class InterleavedStage implements Stage {
     /** A load that fails gets no further turns. */
     private void measure(Recorder recorder, List<Turn> all) throws InterruptedException {
         List<Turn> turns = new ArrayList<>(all);
-        for (int pass = 0; pass <= PASSES; pass++) {
+        // The first pass is not measured, because a JVM recompiles when loads are mixed.
+        for (int pass = 0; pass <= plan.turns(); pass++) {
             for (Turn turn : List.copyOf(pass % 2 == 0 ? turns : turns.reversed())) {
                 try {
                     Sample sample = recorder.turn(turn.key.load(), turn.servers, turn.trial, plan.turn());

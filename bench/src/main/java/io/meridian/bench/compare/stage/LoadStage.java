@@ -5,10 +5,8 @@ import io.meridian.bench.compare.measure.Recorder;
 import io.meridian.bench.compare.measure.Trial;
 import io.meridian.bench.compare.plan.Plan;
 import io.meridian.bench.compare.workload.FigureKey;
-import io.meridian.bench.compare.workload.Load;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 
 /** A stage that starts a system once and runs its loads in sequence. */
@@ -24,8 +22,8 @@ abstract class LoadStage implements Stage {
         /** The processes whose CPU time is attributed to the system. */
         List<Long> pids();
 
-        /** Returns the trial for one of the stage's loads. */
-        Trial of(Load load) throws IOException, InterruptedException;
+        /** Returns the trial for one of the stage's figures. */
+        Trial of(FigureKey key) throws IOException, InterruptedException;
 
         /** Runs after all loads have been measured. */
         default void finish() throws InterruptedException {}
@@ -39,17 +37,14 @@ abstract class LoadStage implements Stage {
 
     /** The figures required from this system, in measurement order. */
     final List<FigureKey> wantedBy(Recorder recorder) {
-        return offers().stream()
-                .filter(recorder::wants)
-                .sorted(Comparator.comparing(FigureKey::load))
-                .toList();
+        return offers().stream().filter(recorder::wants).sorted(FigureKey.ORDER).toList();
     }
 
     @Override
     public final void run(Recorder recorder, Path folder) throws IOException, InterruptedException {
         try (Running system = start(folder)) {
             for (FigureKey key : wantedBy(recorder)) {
-                recorder.measure(key, system.pids(), plan, system.of(key.load()));
+                recorder.measure(key, system.pids(), plan, system.of(key));
             }
             system.finish();
         }

@@ -6,14 +6,12 @@ import static io.meridian.bench.compare.workload.Peer.MERIDIAN;
 import io.meridian.bench.compare.measure.Trial;
 import io.meridian.bench.compare.plan.Plan;
 import io.meridian.bench.compare.workload.FigureKey;
-import io.meridian.bench.compare.workload.Load;
 import io.meridian.bench.compare.workload.ServerSetup;
 import io.meridian.bench.system.MeridianRegion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** One Meridian region under the same loads as Redis and etcd. */
 final class MeridianStage extends LoadStage {
@@ -32,7 +30,7 @@ final class MeridianStage extends LoadStage {
 
     @Override
     public Set<FigureKey> offers() {
-        return RegionTrials.loads(setup).stream().map(load -> load.of(MERIDIAN)).collect(Collectors.toSet());
+        return Set.copyOf(RegionTrials.figures(setup, MERIDIAN));
     }
 
     @Override
@@ -57,8 +55,8 @@ final class MeridianStage extends LoadStage {
         }
 
         @Override
-        public Trial of(Load load) throws IOException, InterruptedException {
-            return trials.of(load);
+        public Trial of(FigureKey key) throws IOException, InterruptedException {
+            return trials.of(key.load(), key.clients());
         }
 
         @Override

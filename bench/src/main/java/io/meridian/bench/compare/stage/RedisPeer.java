@@ -24,7 +24,13 @@ public record RedisPeer(Peer peer, String program, String appendFsync, int repli
             new RedisPeer(Peer.REDIS_ALWAYS, "redis-server", "always", 0, List.of(DEFAULTS)),
             new RedisPeer(Peer.VALKEY_EVERYSEC, "valkey-server", "everysec", 0, List.of(DEFAULTS, TWO_IO_THREADS)),
             new RedisPeer(Peer.VALKEY_ALWAYS, "valkey-server", "always", 0, List.of(DEFAULTS, TWO_IO_THREADS)),
-            new RedisPeer(Peer.VALKEY_REPLICATED, "valkey-server", "always", 2, List.of(DEFAULTS, TWO_IO_THREADS)));
+            new RedisPeer(Peer.VALKEY_REPLICATED, "valkey-server", "always", 2, List.of(DEFAULTS, TWO_IO_THREADS)),
+            new RedisPeer(Peer.VALKEY_WAITAOF, "valkey-server", "always", 2, List.of(DEFAULTS, TWO_IO_THREADS)));
+
+    /** Whether the clients follow each write with {@code WAITAOF}. */
+    boolean waitsForAof() {
+        return peer == Peer.VALKEY_WAITAOF;
+    }
 
     /** The folder name for a stage that measures this server. */
     String folder(String stage) {

@@ -2,9 +2,9 @@
 package io.meridian.bench.compare.stage;
 
 import io.meridian.bench.client.Target;
-import io.meridian.bench.compare.measure.ApplicationTrial;
 import io.meridian.bench.compare.measure.BenchmarkTrial;
 import io.meridian.bench.compare.measure.Fastest;
+import io.meridian.bench.compare.measure.Replay;
 import io.meridian.bench.compare.measure.Trial;
 import io.meridian.bench.compare.plan.Plan;
 import io.meridian.bench.compare.workload.FigureKey;
@@ -14,6 +14,7 @@ import io.meridian.bench.compare.workload.Workload;
 import io.meridian.bench.load.Framing;
 import io.meridian.bench.load.RespLoad;
 import io.meridian.bench.load.Result;
+import io.meridian.bench.load.SyncedWrites;
 import io.meridian.bench.system.RedisReplicaSet;
 import io.meridian.bench.system.RedisTls;
 import java.io.IOException;
@@ -96,13 +97,14 @@ final class RedisStage extends LoadStage {
 
     @Override
     public String name() {
-        return setup.stageName(redis.folder(redis.appendFsync() + (redis.replicas() == 0 ? "" : "-replicated")));
+        String replication = (redis.replicas() == 0 ? "" : "-replicated") + (redis.waitsForAof() ? "-waitaof" : "");
+        return setup.stageName(redis.folder(redis.appendFsync() + replication));
     }
 
     @Override
     public Set<FigureKey> offers() {
         return LOADS.stream()
-                .filter(load -> load.setup() == setup)
+                .filter(load -> load.setup() == setup && (load.isReplayed() || !redis.waitsForAof()))
                 .map(load -> load.of(redis.peer()))
                 .collect(Collectors.toSet());
     }
@@ -110,7 +112,7 @@ final class RedisStage extends LoadStage {
     @Override
     Running start(Path folder) throws IOException, InterruptedException {
         Map<String, String> environment = setup.disk().prepare(folder);
-        Servers running = new Servers(new ArrayList<>(), plan);
+        Servers running = new Servers(new ArrayList<>(), redis, plan);
         try {
             for (List<String> choice : redis.options()) {
                 Server server = start(folder.resolve("server-" + running.servers.size()), choice, environment);
@@ -143,7 +145,7 @@ final class RedisStage extends LoadStage {
     /** A primary and its replicas, started with one of the alternative option lists. */
     private record Server(RedisReplicaSet processes, Target target, List<String> options) {}
 
-    private record Servers(List<Server> servers, Plan plan) implements Running {
+    private record Servers(List<Server> servers, RedisPeer redis, Plan plan) implements Running {
         @Override
         public List<Long> pids() {
             return servers.stream()
@@ -152,11 +154,10 @@ final class RedisStage extends LoadStage {
         }
 
         @Override
-        public Trial of(Load load) {
-
+        public Trial of(FigureKey key) {
             List<Trial> candidates = new ArrayList<>();
             for (Server server : servers) {
-                for (Trial trial : trials(load, server.target)) {
+                for (Trial trial : trials(key.load(), server.target)) {
                     candidates.add(new PausingTrial(server.processes, server.options, trial));
                 }
             }
@@ -164,8 +165,12 @@ final class RedisStage extends LoadStage {
         }
 
         private List<? extends Trial> trials(Load load, Target target) {
-            return load.application().isPresent()
-                    ? List.of(new ApplicationTrial(load.application().get(), target, target))
+            return load.isReplayed()
+                    ? List.of(new Replay(
+                                    load,
+                                    target,
+                                    client -> redis.waitsForAof() ? new SyncedWrites(client, target) : client)
+                            .at(List.of(target)))
                     : BenchmarkTrial.candidates(target, load.redisRequest().orElseThrow(), plan, load.isOverTls());
         }
 

@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.bench.compare.stage;
 
-import io.meridian.bench.application.Application;
 import io.meridian.bench.client.RespClient;
 import io.meridian.bench.client.Target;
-import io.meridian.bench.compare.measure.ApplicationTrial;
 import io.meridian.bench.compare.measure.BenchmarkTrial;
 import io.meridian.bench.compare.measure.Fastest;
 import io.meridian.bench.compare.measure.LabelledTrial;
 import io.meridian.bench.compare.measure.Recorder;
+import io.meridian.bench.compare.measure.Replay;
 import io.meridian.bench.compare.measure.Trial;
 import io.meridian.bench.compare.plan.Build;
 import io.meridian.bench.compare.plan.Plan;
+import io.meridian.bench.compare.workload.Clients;
+import io.meridian.bench.compare.workload.FigureKey;
 import io.meridian.bench.compare.workload.Load;
+import io.meridian.bench.compare.workload.Peer;
 import io.meridian.bench.compare.workload.ServerSetup;
 import io.meridian.bench.compare.workload.Workload;
 import io.meridian.bench.load.BlockedPop;
@@ -26,25 +28,34 @@ import io.meridian.bench.load.SequentialWriter;
 import io.meridian.bench.load.StopCondition;
 import io.meridian.bench.load.Wrk;
 import io.meridian.bench.system.MeridianRegion;
+import io.meridian.testkit.Program;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
-/** Creates the trials for one Meridian region; all load goes to the leader's node. */
+/** Creates the trials for one Meridian region. */
 final class RegionTrials {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    /** The reads over REST stay {@code eventual}, like the loads that they are compared with. */
+    private static final String REGION_LEVEL =
+            "databases.default.consistency.resp: region\ndatabases.default.consistency.rest: eventual\n";
 
     private interface Factory {
         Trial on(MeridianRegion.Node leader, Path folder, Plan plan);
     }
 
-    /** The trial factories, in the order in which the loads run. */
+    /** The trial factories of the loads that are not replayed; those go to the leader. */
     private static final Map<Load, Factory> FACTORIES = factories();
 
     private final MeridianRegion.Node leader;
+    private final List<MeridianRegion.Node> voters;
+    private final Map<Load, Replay> replays = new EnumMap<>(Load.class);
     private final List<Long> servers;
     private final Path folder;
     private final Plan plan;
@@ -57,6 +68,7 @@ final class RegionTrials {
      */
     RegionTrials(MeridianRegion region, Path folder, Plan plan) throws IOException, InterruptedException {
         this.leader = region.leader();
+        this.voters = region.voters();
         this.servers = region.pids();
         this.folder = folder;
         this.plan = plan;
@@ -67,12 +79,11 @@ final class RegionTrials {
         Map<Load, Factory> factories = new EnumMap<>(Load.class);
         for (Load load : Load.values()) {
             load.request()
+                    .filter(_ -> !load.isReplayed())
                     .ifPresent(request -> factories.put(
                             load,
                             (leader, _, plan) -> new Fastest(BenchmarkTrial.candidates(
                                     request.at(leader.target()), request, plan, load.isOverTls()))));
-            load.application()
-                    .ifPresent(application -> factories.put(load, (leader, _, _) -> replay(application, leader)));
         }
         factories.put(Load.SET_PIPELINED_OWN, (leader, _, _) -> pipeline(leader, List.of(Verb.SET)));
         factories.put(Load.MIXED_PIPELINED, (leader, _, _) -> pipeline(leader, List.of(Verb.SET, Verb.GET)));
@@ -87,9 +98,14 @@ final class RegionTrials {
         return factories;
     }
 
-    /** All loads that run on a region with this setup, in order. */
-    static List<Load> loads(ServerSetup setup) {
-        return FACTORIES.keySet().stream().filter(load -> load.setup() == setup).toList();
+    /** All figures of a build that are measured on a region with this setup, in order. */
+    static List<FigureKey> figures(ServerSetup setup, Peer build) {
+        return Stream.of(Load.values())
+                .filter(load -> load.setup() == setup && (load.isReplayed() || FACTORIES.containsKey(load)))
+                .flatMap(load -> load.isReplayed()
+                        ? Stream.of(Clients.values()).map(load.of(build)::with)
+                        : Stream.of(load.of(build)))
+                .toList();
     }
 
     /** Starts a region for the plan's loads with this setup; leaves no process running on failure. */
@@ -100,7 +116,7 @@ final class RegionTrials {
                 folder,
                 plan.javaOpts(),
                 setup.disk().prepare(folder),
-                setup.settings(),
+                setup.settings() + (hasRegionLevel(build, folder) ? REGION_LEVEL : ""),
                 setup == ServerSetup.DEFAULT && plan.needsCertificates());
         try {
             setup.disk().verify(folder, region.leader().target(), region.pids());
@@ -111,8 +127,31 @@ final class RegionTrials {
         }
     }
 
-    /** Returns the trial for a load. Before the first data type load, warms up the code that those loads share. */
-    Trial of(Load load) throws IOException, InterruptedException {
+    /** Whether a build accepts the level {@code region}; an earlier one that does not keeps its own defaults. */
+    private static boolean hasRegionLevel(Build build, Path folder) throws IOException {
+        if (build.peer() != Peer.EARLIER) {
+            return true;
+        }
+        Path file = Files.createDirectories(folder).resolve("region-level.yaml");
+        Files.writeString(file, """
+            cluster: bench
+            node: only
+            data: %s
+            regions.home.nodes.only: "127.0.0.1:7000"
+            databases.default.home: home
+            databases.default.users.default.token: token-of-the-benchmark
+            """.formatted(folder) + REGION_LEVEL);
+        List<String> check = List.of(build.launcher().toString(), "server", "--dry-run", "--config", file.toString());
+        return Program.run(check, Map.of()).status() == 0;
+    }
+
+    /** Returns the trial for one of the {@link #figures}. */
+    Trial of(Load load, Clients clients) throws IOException, InterruptedException {
+        return load.isReplayed() ? replay(load, clients) : of(load);
+    }
+
+    /** Before the first data type load, warms up the code that those loads share. */
+    private Trial of(Load load) throws IOException, InterruptedException {
         if (load.isDataTypeCommand() && !isWarm) {
             isWarm = true;
             Recorder.warmUp(of(Load.SET_PIPELINED), Load.SET_PIPELINED, servers, plan);
@@ -125,9 +164,16 @@ final class RegionTrials {
         return factory.on(leader, folder, plan);
     }
 
-    private static Trial replay(Application application, MeridianRegion.Node leader) {
-        Target loaded = application.framing() == Framing.HTTP ? Target.open(leader.restPort()) : leader.target();
-        return new ApplicationTrial(application, leader.target(), loaded);
+    private Trial replay(Load load, Clients clients) {
+        Replay replay = replays.computeIfAbsent(load, _ -> new Replay(load, leader.target(), client -> client));
+        return replay.at(voters.stream()
+                .filter(node -> clients == Clients.ALL_NODES || node.equals(leader) == (clients == Clients.LEADER))
+                .map(node -> replay.framing() == Framing.HTTP
+                        ? Target.open(node.restPort())
+                        : load.request()
+                                .map(request -> request.at(node.target()))
+                                .orElse(node.target()))
+                .toList());
     }
 
     private static Trial pipeline(MeridianRegion.Node leader, List<Verb> verbs) {

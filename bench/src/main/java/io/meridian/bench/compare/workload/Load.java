@@ -18,6 +18,14 @@ public enum Load {
     SET_SLOW_FSYNC("SET, 50 connections, slow fsync", Requests.SET),
     SET_PIPELINED_SLOW_FSYNC("SET, pipeline 16, slow fsync", Requests.SET.pipelined()),
     SET_SINGLE_SLOW_FSYNC("SET, 1 connection, slow fsync", Requests.SET.withConnections(1)),
+    GET_DEFAULT("GET at the default level, own generator", Requests.GET.atDefaultLevel()),
+    GET_LINEARIZABLE_OWN("linearizable GET, own generator", Requests.GET.linearizable()),
+    GET_EVENTUAL_OWN("eventual GET, own generator", Requests.GET),
+    GET_DEFAULT_PIPELINED(
+            "GET at the default level, pipeline 16, own generator",
+            Requests.GET.atDefaultLevel().pipelined()),
+    GET_EVENTUAL_PIPELINED_OWN("eventual GET, pipeline 16, own generator", Requests.GET.pipelined()),
+    SET_OWN("SET, own generator", Requests.SET),
     LIMITER("rate limiter script, 50 connections", ScriptRequests.fixedWindow()),
     SLIDING_WINDOW("sliding window over RESP, 50 connections", Application.SLIDING_WINDOW),
     SLIDING_WINDOW_REST("sliding window over REST, 50 connections", Application.SLIDING_WINDOW_REST),
@@ -150,6 +158,14 @@ public enum Load {
         return compareTo(INCR) >= 0 && compareTo(JSON_GET) <= 0;
     }
 
+    /**
+     * Whether the benchmark's own generator replays this load. Unlike redis-benchmark, it can divide its connections
+     * among nodes, and follow a write with {@code WAITAOF}.
+     */
+    public boolean isReplayed() {
+        return compareTo(GET_DEFAULT) >= 0 && compareTo(CACHE) <= 0;
+    }
+
     /** Whether this load needs millions of keys or elements, and therefore has its own number of rounds. */
     public boolean isLarge() {
         return compareTo(TAIL_1M_P99) >= 0 && compareTo(HUGE_SPOP) <= 0;
@@ -189,12 +205,12 @@ public enum Load {
         return unit;
     }
 
-    /** The request that redis-benchmark sends to Meridian; empty if another generator produces the load. */
+    /** The request that is sent to Meridian; empty unless the load repeats one command. */
     public Optional<Request> request() {
         return Optional.ofNullable(request);
     }
 
-    /** The request that redis-benchmark sends to Redis. */
+    /** The request that is sent to Redis. */
     public Optional<Request> redisRequest() {
         return Optional.ofNullable(redisRequest);
     }
@@ -210,6 +226,6 @@ public enum Load {
     }
 
     public FigureKey of(Peer peer) {
-        return new FigureKey(peer, this);
+        return new FigureKey(peer, this, Clients.LEADER);
     }
 }

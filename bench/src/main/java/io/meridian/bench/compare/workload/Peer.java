@@ -16,6 +16,8 @@ public enum Peer {
     VALKEY_ALWAYS("Valkey always"),
     /** A primary with two asynchronous replicas, all with {@code appendfsync always}. */
     VALKEY_REPLICATED("Valkey always + 2 replicas"),
+    /** The same, with a pipelined {@code WAITAOF 1 1} after each write. */
+    VALKEY_WAITAOF("Valkey with WAITAOF"),
     ETCD("etcd");
 
     /**
@@ -28,7 +30,7 @@ public enum Peer {
             peers.addAll(
                     switch (product) {
                         case "redis" -> EnumSet.of(REDIS_EVERYSEC, REDIS_ALWAYS);
-                        case "valkey" -> EnumSet.of(VALKEY_EVERYSEC, VALKEY_ALWAYS, VALKEY_REPLICATED);
+                        case "valkey" -> EnumSet.of(VALKEY_EVERYSEC, VALKEY_ALWAYS, VALKEY_REPLICATED, VALKEY_WAITAOF);
                         case "etcd" -> EnumSet.of(ETCD);
                         default ->
                             throw new IllegalArgumentException(

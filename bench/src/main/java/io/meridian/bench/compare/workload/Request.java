@@ -2,10 +2,11 @@
 package io.meridian.bench.compare.workload;
 
 import io.meridian.bench.client.Target;
+import io.meridian.bench.load.RepeatedCommand;
 import java.util.List;
 
 /**
- * A command that redis-benchmark sends repeatedly.
+ * A command that a load generator sends repeatedly.
  *
  * @param args the command and its arguments; {@link #ANY} is replaced by a random number below the key count
  * @param connections the number of connections
@@ -17,8 +18,9 @@ import java.util.List;
 public record Request(
         List<String> args, int connections, int pipeline, String level, Fixture fixture, int subscribers) {
     /** The placeholder that redis-benchmark replaces with twelve random digits. */
-    static final String ANY = "__rand_int__";
+    static final String ANY = RepeatedCommand.ANY;
 
+    private static final String DEFAULT = "default";
     private static final String EVENTUAL = "eventual";
     private static final String LINEARIZABLE = "linearizable";
 
@@ -42,6 +44,11 @@ public record Request(
         return new Request(args, connections, pipeline, LINEARIZABLE, fixture, subscribers);
     }
 
+    /** The same read at the database's default level. */
+    Request atDefaultLevel() {
+        return new Request(args, connections, pipeline, DEFAULT, fixture, subscribers);
+    }
+
     Request withFixture(Fixture other) {
         return new Request(args, connections, pipeline, level, other, subscribers);
     }
@@ -61,6 +68,6 @@ public record Request(
 
     /** The target for a Meridian node, with a user that reads at this request's consistency level. */
     public Target at(Target node) {
-        return isWrite() ? node : node.withConsistency(level);
+        return isWrite() || level.equals(DEFAULT) ? node : node.withConsistency(level);
     }
 }

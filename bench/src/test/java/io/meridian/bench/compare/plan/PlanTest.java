@@ -3,6 +3,7 @@ package io.meridian.bench.compare.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meridian.bench.compare.workload.Clients;
 import io.meridian.bench.compare.workload.FigureKey;
 import io.meridian.bench.compare.workload.Load;
 import io.meridian.bench.compare.workload.Peer;
@@ -44,6 +45,7 @@ public class PlanTest {
                 rows,
                 peers,
                 1,
+                7,
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(1),
                 new LargeLoads(LargeLoads.KEYS_MIN, 1, Duration.ofSeconds(1)),
@@ -79,6 +81,13 @@ public class PlanTest {
     }
 
     @Test
+    void bothBuildsAreMeasuredWhereverTheClientsAre() {
+        assertThat(besidePlan(List.of(Row.SET_NODES)).wanted())
+                .hasSize(2 * Clients.values().length)
+                .contains(Load.SET_OWN.of(Peer.EARLIER).with(Clients.FOLLOWERS));
+    }
+
+    @Test
     void theHeadlineKeepsTheRowsThatEarlierReleasesSelected() {
         assertThat(Row.named("headline")).contains(Row.GET_LINEARIZABLE, Row.SET_ALONE);
     }
@@ -90,7 +99,7 @@ public class PlanTest {
         assertThat(wanted)
                 .filteredOn(key -> key.peer() == Peer.VALKEY_REPLICATED)
                 .extracting(FigureKey::load)
-                .containsExactly(Load.SET, Load.SET_PIPELINED, Load.SET_SINGLE);
+                .containsExactly(Load.SET_OWN, Load.SET, Load.SET_PIPELINED, Load.SET_SINGLE);
         assertThat(Row.peersOf("headline")).doesNotContain(Peer.VALKEY_ALWAYS, Peer.REDIS_ALWAYS);
         assertThat(Row.peersOf("set")).contains(Peer.VALKEY_ALWAYS, Peer.REDIS_ALWAYS);
         assertThat(wanted)

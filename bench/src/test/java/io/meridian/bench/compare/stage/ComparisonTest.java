@@ -142,6 +142,7 @@ class ComparisonTest {
                 List.of(Row.GET, Row.GET_P16, Row.HUGE_KEYS),
                 Set.of(Peer.MERIDIAN, Peer.VALKEY_EVERYSEC),
                 rounds,
+                7,
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(1),
                 new LargeLoads(LargeLoads.KEYS_MIN, 1, Duration.ofSeconds(1)),

@@ -75,7 +75,7 @@ class InterleavedStageTest {
                 }
 
                 @Override
-                public Trial of(Load load) {
+                public Trial of(FigureKey wanted) {
                     return _ -> {
                         if (speed < 0) {
                             throw new IOException("BUSY");
@@ -102,7 +102,7 @@ class InterleavedStageTest {
 
         Figure ours = requireNonNull(recorder.figures().get(OURS));
         Figure theirs = requireNonNull(recorder.figures().get(THEIRS));
-        assertThat(ours.samples()).hasSize(InterleavedStage.PASSES);
+        assertThat(ours.samples()).hasSize(PLAN.turns());
         assertThat(ours.min() / ours.max()).isLessThan(0.7);
         assertThat(ours.median() / theirs.median()).isBetween(1.9, 2.1);
         assertThat(running).isEmpty();
@@ -116,7 +116,7 @@ class InterleavedStageTest {
                 .run(recorder, Path.of("data"));
 
         assertThat(recorder.failures()).containsOnlyKeys(THEIRS);
-        assertThat(requireNonNull(recorder.figures().get(OURS)).samples()).hasSize(2 * InterleavedStage.PASSES);
+        assertThat(requireNonNull(recorder.figures().get(OURS)).samples()).hasSize(2 * PLAN.turns());
         assertThat(recorder.validity(2)).contains("1 of 2 rounds");
     }
 
