@@ -45,10 +45,7 @@ public final class GeoCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(
-            names = "--seconds",
-            defaultValue = "8",
-            description = "Duration of each of the eight measurements. Default: 8.")
+    @Option(names = "--seconds", defaultValue = "8", description = "Duration of each measurement. Default: 8.")
     private int seconds;
 
     @Option(names = "--kills", defaultValue = "7", description = "Number of times to kill the leader. Default: 7.")
@@ -58,6 +55,11 @@ public final class GeoCommand implements Callable<Integer> {
             names = "--move",
             description = "Measure a database move and a prefix placement instead. Takes about two minutes.")
     private boolean isMove;
+
+    @Option(
+            names = "--region-reads",
+            description = "Measure only the rate and the traffic of reads at the level region in a read region.")
+    private boolean isRegionReads;
 
     @Mixin
     private MeasuringOptions measuring;
@@ -77,6 +79,9 @@ public final class GeoCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         if (seconds < 1 || kills < 1) {
             throw new ParameterException(spec.commandLine(), "--seconds and --kills must be at least 1");
+        }
+        if (isMove && isRegionReads) {
+            throw new ParameterException(spec.commandLine(), "--move cannot be combined with --region-reads");
         }
         Path root = Path.of(System.getProperty("meridian.root", "")).toAbsolutePath();
         Path launcher = root.resolve("server/target/meridian/bin/meridian");
@@ -110,6 +115,10 @@ public final class GeoCommand implements Callable<Integer> {
         GeoTrials trials = new GeoTrials(cluster, wan, Duration.ofSeconds(seconds));
         trials.warmUp();
         print(Goal.HEADING);
+        if (isRegionReads) {
+            measure(trials::regionReads);
+            return;
+        }
         // Measure this first, because it also warms up replication.
         for (ValueKind values : ValueKind.values()) {
             measure(() -> trials.bytes(values));
@@ -117,6 +126,7 @@ public final class GeoCommand implements Callable<Integer> {
         measure(trials::staleness);
         measure(trials::writes);
         measure(trials::reads);
+        measure(trials::regionReads);
         measure(() -> trials.failovers(kills));
     }
 

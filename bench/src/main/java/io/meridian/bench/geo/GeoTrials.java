@@ -5,9 +5,13 @@ import static io.meridian.bench.system.MeridianRegion.HOME;
 
 import io.meridian.bench.client.RespClient;
 import io.meridian.bench.client.Target;
+import io.meridian.bench.load.ClosedLoop;
+import io.meridian.bench.load.Framing;
 import io.meridian.bench.load.Payloads;
+import io.meridian.bench.load.RepeatedCommand;
 import io.meridian.bench.load.ReplicationDelay;
 import io.meridian.bench.load.Result;
+import io.meridian.bench.machine.Compilers;
 import io.meridian.bench.system.MeridianRegion;
 import io.meridian.bench.system.MeridianRegion.Node;
 import java.io.IOException;
@@ -27,6 +31,10 @@ final class GeoTrials {
     static final int BATCH = 50;
 
     private static final double READ_TIMES_MAX = 1.2;
+    private static final double REGION_RATE_MIN = 0.6;
+    /** Allows for the jitter of heartbeats; one message for every hundred reads would exceed it. */
+    private static final double READ_BYTES_MAX = 0.1;
+
     private static final double WRITE_TIMES_MAX = 1.15;
     private static final double STALE_MILLIS_MAX = 150;
     private static final double BYTES_TIMES_MAX = 1.3;
@@ -39,6 +47,8 @@ final class GeoTrials {
     private static final int KEYS = 10_000;
     private static final String VALUE = Payloads.value(100);
     private static final int READS_PER_TURN = 100;
+    private static final int READERS = 50;
+    private static final int READ_TURNS = 8;
     private static final int WARMING_READS = 10_000;
 
     private final MeridianRegion cluster;
@@ -89,6 +99,67 @@ final class GeoTrials {
             }
         }
         return goals;
+    }
+
+    /**
+     * Compares the GET rates at {@code region} and {@code session} in a read region, with the clients on all its nodes.
+     * The levels take turns. The WAN traffic of the turns at {@code session} is the baseline, such as heartbeats.
+     */
+    List<Goal> regionReads() throws IOException, InterruptedException {
+        cluster.awaitAll();
+        Compilers compilers = new Compilers(cluster.pids(), time.multipliedBy(6));
+        do {
+            var _ = readTurn("session");
+            var _ = readTurn("region");
+        } while (compilers.wereBusy());
+        Reads session = new Reads(0, 0, 0);
+        Reads region = new Reads(0, 0, 0);
+        for (int turn = 0; turn < READ_TURNS; turn++) {
+            session = session.plus(readTurn("session"));
+            region = region.plus(readTurn("region"));
+        }
+        double baseline = session.wanBytes / session.seconds;
+        return List.of(
+                new Goal(
+                        "GET rate in " + SimulatedWan.SECOND + ", session / region",
+                        session.perSecond() / region.perSecond(),
+                        1 / REGION_RATE_MIN,
+                        "x",
+                        text(
+                                "region has %.2f of the rate, and needs %.1f: %.0f /s against %.0f /s",
+                                region.perSecond() / session.perSecond(),
+                                REGION_RATE_MIN,
+                                region.perSecond(),
+                                session.perSecond())),
+                new Goal(
+                        "traffic per read at region",
+                        (region.wanBytes - baseline * region.seconds) / region.count,
+                        READ_BYTES_MAX,
+                        "B",
+                        text("beyond the %.0f B/s that flow during reads at session", baseline)));
+    }
+
+    private record Reads(long count, double seconds, long wanBytes) {
+        Reads plus(Reads other) {
+            return new Reads(count + other.count, seconds + other.seconds, wanBytes + other.wanBytes);
+        }
+
+        double perSecond() {
+            return count / seconds;
+        }
+    }
+
+    private Reads readTurn(String level) throws IOException {
+        List<Target> targets = cluster.nodesOf(SimulatedWan.SECOND).stream()
+                .map(node -> node.target().withConsistency(level))
+                .toList();
+        List<ClosedLoop.Operations> clients = Stream.<ClosedLoop.Operations>generate(
+                        () -> new RepeatedCommand(List.of("GET", "key:" + RepeatedCommand.ANY), 1, KEYS))
+                .limit(READERS)
+                .toList();
+        long before = wan.bytesWith(SimulatedWan.SECOND);
+        Result result = ClosedLoop.run(targets, Framing.RESP, clients, time.dividedBy(READ_TURNS));
+        return new Reads(result.requests(), result.seconds(), wan.bytesWith(SimulatedWan.SECOND) - before);
     }
 
     List<Goal> writes() throws IOException, InterruptedException {
