@@ -130,11 +130,45 @@ class HotPathBudgetsIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"GET, region, 640", "GET, linearizable, 640", "SET, region, 4800"})
+    void bytesAllocatedForAPipelinedCommandAtAFollower(Load load, String level, int budget) throws Exception {
+        try (RespClient client = connectToFollower(level)) {
+            assertWithin(
+                    budget,
+                    load + " at a follower, " + level + ", bytes",
+                    HotPathBudgetsIT::bytes,
+                    pipelines(client, load, PIPELINE, ROUND_TRIPS / 2));
+        }
+    }
+
+    /** A single command bears the whole cost of its round or its log entry. */
+    @ParameterizedTest
+    @CsvSource({"GET, region, 7000, 6", "GET, linearizable, 7000, 6", "SET, region, 50000, 60"})
+    void bytesAndThreadWaitsForASingleCommandAtAFollower(Load load, String level, int bytes, double waits)
+            throws Exception {
+        try (RespClient client = connectToFollower(level)) {
+            String name = "one " + load + " at a follower, " + level;
+            Requests requests = pipelines(client, load, 1, ROUND_TRIPS);
+            assertWithin(bytes, name + ", bytes", HotPathBudgetsIT::bytes, requests);
+            assertWithin(waits, name + ", waits", HotPathBudgetsIT::waits, requests);
+        }
+    }
+
+    private static RespClient connectToFollower(String level) throws Exception {
+        return RespClient.open(region.follower().target().withConsistency(level), Duration.ofSeconds(30));
+    }
+
     private static RespClient connect() throws Exception {
-        return RespClient.open(region.leader().target(), Duration.ofSeconds(30));
+        return RespClient.open(region.leader().target().withConsistency("session"), Duration.ofSeconds(30));
     }
 
     private static Requests pipelines(RespClient client, Load load, int length) throws IOException {
+        boolean isWrite = load.request().orElseThrow().isWrite();
+        return pipelines(client, load, length, isWrite ? ROUND_TRIPS / (length == 1 ? 1 : 5) : 10 * ROUND_TRIPS);
+    }
+
+    private static Requests pipelines(RespClient client, Load load, int length, int roundTrips) throws IOException {
         Request request = load.request().orElseThrow();
         request.fixture().prepare(client, length);
         ByteArrayOutputStream commands = new ByteArrayOutputStream();
@@ -144,7 +178,6 @@ class HotPathBudgetsIT {
                     .map(arg -> arg.replace("__rand_int__", digits))
                     .toArray(String[]::new)));
         }
-        int roundTrips = request.isWrite() ? ROUND_TRIPS / (length == 1 ? 1 : 5) : 10 * ROUND_TRIPS;
         return () -> {
             for (int i = 0; i < roundTrips; i++) {
                 client.send(commands.toByteArray(), commands.size());
