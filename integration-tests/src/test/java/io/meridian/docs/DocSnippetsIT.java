@@ -77,6 +77,10 @@ final class DocSnippetsIT {
         for (int i = 0; i < REGIONS.size(); i++) {
             DemoCluster.Member first = cluster.in(REGIONS.get(i)).getFirst();
             PORTS.put("" + (6379 + 10 * i), port(first.resp()));
+            // In the short suite, a region's only node stands for its second one too.
+            PORTS.put(
+                    "" + (6380 + 10 * i),
+                    port(cluster.in(REGIONS.get(i)).get(1 % NODES_PER_REGION).resp()));
             PORTS.put("" + (8080 + 10 * i), port(first.rest()));
             PORTS.put("" + (9092 + 10 * i), port(first.kafka()));
         }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Linearizable reads (read index) and the staleness probes behind bounded reads; start at {@code LinearizableRead}. */
+/**
+ * Read indexes, regional quorums, and the staleness probes behind bounded reads; start at {@code ReplicaVisibility}.
+ */
 @NullMarked
 package io.meridian.store.read;
 
