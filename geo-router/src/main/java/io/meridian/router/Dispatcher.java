@@ -114,6 +114,8 @@ final class Dispatcher {
     private boolean isPostponed;
     // Whether CLIENT PAUSE holds the last offered command. As in Redis, the client then counts as blocked.
     private boolean isPaused;
+    // Whether the last offered command waits for a read index, or has it and is about to be offered again.
+    private boolean isReading;
     // Whether the last accepted command may write.
     private boolean writing;
     private long iteration = -1;
@@ -242,6 +244,7 @@ final class Dispatcher {
         }
         writing = false;
         isPostponed = false;
+        isReading = false;
         paused(false);
     }
 
@@ -249,6 +252,7 @@ final class Dispatcher {
     private boolean waitAt(Gate gate) {
         paused(gate == Gate.PAUSE);
         isPostponed = gate.postpones;
+        isReading = gate == Gate.READ_INDEX;
         if (gate.retryMillis > 0) {
             loop.schedule(backpressure::releaseIfAllAnswered, gate.retryMillis);
         }
@@ -274,7 +278,8 @@ final class Dispatcher {
             case Command.Local local ->
                 Transactions.isExec(local)
                         ? transactions.needsReadIndex()
-                        : local.spec().has(Flag.WATCHES);
+                        // A new subscriber must not receive the messages that were published before.
+                        : local.spec().has(Flag.WATCHES) || local.spec().has(Flag.NAMES_CHANNELS);
         };
     }
 
@@ -463,6 +468,11 @@ final class Dispatcher {
         transactions.publishSize();
         sink.reply(Reply.QUEUED);
         return true;
+    }
+
+    /** Whether the last offered command has begun to read, although it was not accepted yet. */
+    boolean isReading() {
+        return isReading;
     }
 
     boolean isPostponed() {

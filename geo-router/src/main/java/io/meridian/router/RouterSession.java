@@ -438,7 +438,7 @@ public final class RouterSession implements Session {
             return 0;
         }
         waits.abort();
-        return order.unanswered() + (connection.hasRunningHandler() ? 1 : 0);
+        return order.unanswered() + (connection.hasRunningHandler() || dispatcher.isReading() ? 1 : 0);
     }
 
     /** The number of accepted commands that are not answered yet. */

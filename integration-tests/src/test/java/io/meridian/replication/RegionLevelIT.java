@@ -114,7 +114,9 @@ final class RegionLevelIT {
             cluster.kill("eu-2");
             String value = run(cluster, "eu-1", "INCR n");
             assertThat(run(cluster, "eu-1", "GET n")).isEqualTo(value);
-            awaitQuorum(cluster, "eu-1");
+            Await.until(
+                    "eu has no quorum",
+                    () -> !cluster.replica("eu-1", "us").visibility().hasQuorum("eu"));
 
             cluster.start("eu-2");
             cluster.start("eu-3");

@@ -102,7 +102,6 @@ final class ReplicaTicker {
     /** Does one tick's work. It must be quick, because many replicas share the thread. */
     void tick() {
         batcher.timeOutOverdue();
-        readIndexes.timeOutOverdue();
         batcher.rejectWrites(space.shortage(), space.hasSpaceForRemovals());
         if (batcher.isLeading()) {
             expiry.expire();

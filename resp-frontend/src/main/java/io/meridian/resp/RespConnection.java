@@ -62,6 +62,10 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
     private boolean hasProcessed;
     // A progress counter. It grows with each byte from an authenticated client, and whenever processing resumes.
     private long activity;
+    // Positions in the input: its end, how far it was decoded, and its end at the last RouterSession.inputArrived.
+    private long receivedBytes;
+    private long processedBytes;
+    private long markedBytes;
     private InputState state = InputState.OPEN;
     private boolean authenticated;
     // Whether the client has shut down its output (half-close).
@@ -124,6 +128,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf bytes = (ByteBuf) message;
         Objects.requireNonNull(session).traffic().read(bytes.readableBytes());
+        receivedBytes += bytes.readableBytes();
         try {
             activity += authenticated ? bytes.readableBytes() : 0;
             switch (state) {
@@ -145,8 +150,14 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
 
     /** Processes new input, and buffers what {@link #processCommands} did not want. */
     private void process(ByteBuf bytes) {
-        Objects.requireNonNull(session).inputArrived();
+        int length = bytes.readableBytes();
+        if (processedBytes + length > markedBytes) {
+            // One mark covers all input so far. With one per buffer, a stream of small ones would need a round each.
+            markedBytes = receivedBytes;
+            Objects.requireNonNull(session).inputArrived();
+        }
         input.feed(bytes, commandReader);
+        processedBytes += length - bytes.readableBytes();
         if (!state.isClosing() && bytes.isReadable()) {
             pendingInput.addFirst(bytes);
         }

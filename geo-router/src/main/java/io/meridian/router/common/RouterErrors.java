@@ -148,6 +148,7 @@ public final class RouterErrors {
      * The error for a write that the leader has applied, and that a read in the client's region might still miss.
      *
      * @apiNote Most of the region's replicas are down or cut off from this node, or the group has just failed over.
+     *     Except after a failover, the write is committed, and must not be repeated.
      */
     public static Reply.Failure notVisible(String group, String region) {
         return FailureKind.UNKNOWN.failure("the leader of group " + group

@@ -88,7 +88,10 @@ public final class ReadConsistency implements Session.ConsistencyControl {
     /** Sets a level that the client has asked for; throws if the cluster does not support it yet. */
     public void choose(Consistency wanted) {
         if (wanted.isRegion()) {
-            routing.newest().routes().forEach(route -> route.requireLevel(FeatureLevels.LEVEL_5));
+            // A group whose level is not known yet answers such reads through its leader.
+            routing.newest().routes().stream()
+                    .filter(route -> route.view().hasState())
+                    .forEach(route -> route.requireLevel(FeatureLevels.LEVEL_5));
         }
         level(wanted);
     }

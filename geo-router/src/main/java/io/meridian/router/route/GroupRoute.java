@@ -40,7 +40,7 @@ public final class GroupRoute {
     private int next;
     // The highest index that the local replica failed to apply in time. Until it has, write replies do not wait for it.
     private volatile long missedIndex;
-    // Set while a write that got UNKNOWN for that reason is still not visible in this region.
+    // Set from the timeout of a write that is not visible in this region, until it is.
     private final AtomicBoolean lacksQuorum = new AtomicBoolean();
     private final OpenWatches watches = new OpenWatches();
     // The replica's applied index at the last tick (guarded by the monitor), and at the tick before that.
@@ -196,7 +196,7 @@ public final class GroupRoute {
     }
 
     /** Sets {@link #lacksQuorum()}, and returns whether that has changed it. */
-    boolean lacksQuorum(boolean isLacking) {
+    boolean trySetLacksQuorum(boolean isLacking) {
         return lacksQuorum.compareAndSet(!isLacking, isLacking);
     }
 

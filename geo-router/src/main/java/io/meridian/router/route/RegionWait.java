@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -57,8 +59,7 @@ public final class RegionWait {
             for (Layout.Fence recorded : layout.layout().fences()) {
                 Layout.Fence fence = context.topology().surviving(recorded);
                 routes.find(fence.group())
-                        .filter(other -> other.view().hasIncarnation(fence.incarnation())
-                                && other.readsByQuorumIn(context.region(), context.topology()))
+                        .filter(other -> other.view().hasIncarnation(fence.incarnation()) && mayHaveQuorum(other))
                         // The fence has survived into the current epoch.
                         .map(other -> new EntryWait(
                                 other,
@@ -80,11 +81,20 @@ public final class RegionWait {
         }));
     }
 
+    /** The topology runs ahead of the log, in which a quorum stays until it is closed. */
+    private boolean mayHaveQuorum(GroupRoute route) {
+        Replica own = route.localReplica();
+        return route.readsByQuorumIn(context.region(), context.topology())
+                || (own != null && own.visibility().hasQuorum(context.region()));
+    }
+
     private final class EntryWait {
         private final GroupRoute route;
         private final Layout.Fence entry;
         private final long deadlineNanos;
         private final CompletableFuture<Boolean> outcome = new CompletableFuture<>();
+        // The nodes, perhaps including this one, whose answer is outstanding. Other threads remove them.
+        private final Set<String> asked = ConcurrentHashMap.newKeySet();
         // Null before the first attempt.
         private @Nullable Future<?> retry;
         private boolean isEnded;
@@ -95,7 +105,7 @@ public final class RegionWait {
             this.deadlineNanos = deadlineNanos;
         }
 
-        /** Failures are ignored: the timer also covers a node that does not answer at all. */
+        /** Asks the nodes that have no request outstanding. The timer also covers one that never answers. */
         void attempt() {
             boolean isFirst = retry == null;
             boolean isAbandoned = route.epoch() != entry.epoch()
@@ -106,7 +116,7 @@ public final class RegionWait {
                 return;
             }
             boolean isOverdue = !isFirst && context.nanos() - deadlineNanos >= 0;
-            if (isOverdue && outcome.complete(false) && !route.lacksQuorum(true)) {
+            if (isOverdue && outcome.complete(false) && !route.trySetLacksQuorum(true)) {
                 isEnded = true;
                 return;
             }
@@ -115,11 +125,11 @@ public final class RegionWait {
             String upstream =
                     route.remote().map(remote -> remote.status().upstream()).orElse("");
             if (own != null && own.epoch() == entry.epoch()) {
-                own.visibility().whenVisibleIn(context.region(), entry.index(), isVisible -> {
-                    if (isVisible) {
-                        visible();
-                    }
-                });
+                if (asked.add(context.self())) {
+                    own.visibility()
+                            .whenVisibleIn(
+                                    context.region(), entry.index(), isVisible -> answered(context.self(), isVisible));
+                }
             } else if (!upstream.isEmpty()) {
                 ask(upstream);
             }
@@ -129,13 +139,18 @@ public final class RegionWait {
         }
 
         private void ask(String node) {
-            var awaited = new Peers.AwaitedEntry(entry, false, OptionalInt.empty(), context.region());
-            peers.whenApplied(node, awaited, this::visible, () -> {});
+            if (asked.add(node)) {
+                var awaited = new Peers.AwaitedEntry(entry, false, OptionalInt.empty(), context.region());
+                peers.whenApplied(node, awaited, () -> answered(node, true), () -> answered(node, false));
+            }
         }
 
         /** Any thread. */
-        private void visible() {
-            loop.run(() -> end(true));
+        private void answered(String node, boolean isVisible) {
+            asked.remove(node);
+            if (isVisible) {
+                loop.run(() -> end(true));
+            }
         }
 
         private void end(boolean isVisible) {
@@ -145,7 +160,7 @@ public final class RegionWait {
                     retry.cancel(false);
                 }
                 if (!outcome.complete(isVisible)) {
-                    var _ = route.lacksQuorum(false);
+                    var _ = route.trySetLacksQuorum(false);
                 }
             }
         }

@@ -16,6 +16,7 @@ public final class ReplicaCounters {
     public final LongAdder unknowns = new LongAdder();
     public final LongAdder readIndexes = new LongAdder();
     public final LongAdder fullReadIndexes = new LongAdder();
+    public final LongAdder failedReadIndexes = new LongAdder();
     public final LongAdder snapshotsSaved = new LongAdder();
     public final LongAdder snapshotsLoaded = new LongAdder();
     public final LongAdder commitPushes = new LongAdder();

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReadIndexes {
     /**
-     * Limit (waiting): Linearizable reads waiting for a majority | {WAITING_MAX} | Refused, and retried
+     * Limit (waiting): Requests waiting for a read index | {WAITING_MAX} | Refused, and retried
      *
      * <p>The limit is far above the number of connections that a node has.
      */

@@ -118,12 +118,12 @@ final class ReadQuorum implements ReadIndexes.Quorum {
     }
 
     /**
-     * A leader has applied what it and earlier leaders have acknowledged. Other replicas may also show what it has sent
-     * them as committed.
+     * A leader has applied what it and earlier leaders have acknowledged. Reads may also have seen part of the entry
+     * that it is applying, and on other replicas what it has sent them as committed.
      */
     private Indexes ownIndexes() {
         long acknowledged = parts.state().appliedIndex();
-        long committed = Math.max(parts.progress().appliedIndex(), transport.highestSentCommit(raft.raftName()));
+        long committed = Math.max(parts.progress().visibleIndex(), transport.highestSentCommit(raft.raftName()));
         return new Indexes(acknowledged, committed, "");
     }
 

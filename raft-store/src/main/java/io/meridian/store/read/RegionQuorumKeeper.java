@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,12 +41,14 @@ final class RegionQuorumKeeper {
     private final Map<String, Long> differingSinceNanos = new HashMap<>();
     // The regions for which a step is in progress.
     private final Set<String> busy = ConcurrentHashMap.newKeySet();
+    private long checkedNanos;
 
     RegionQuorumKeeper(ReadParts parts, RegionRounds rounds) {
         this.parts = parts;
         this.rounds = rounds;
         this.regions = parts.context().transport().regions();
         this.timeoutNanos = parts.context().tuning().electionTimeoutMillis() * 1_000_000L;
+        this.checkedNanos = parts.context().clock().nanos() - timeoutNanos;
     }
 
     /** Records that a node's replica serves reads, and applies entries promptly. Any thread. */
@@ -57,11 +60,17 @@ final class RegionQuorumKeeper {
         Map<String, RegionQuorum> quorums = parts.state().regionQuorums();
         if (!parts.batcher().isLeading()
                 || parts.state().groupLevel() < FeatureLevels.LEVEL_5
-                || regions.nodes().isEmpty()) {
+                || regions.nodes().isEmpty()
+                || (quorums.isEmpty() && !regions.hasRemoteNodes())) {
             differingSinceNanos.clear();
             return;
         }
         long now = parts.context().clock().nanos();
+        boolean isAnyClosing = quorums.values().stream().anyMatch(RegionQuorum::isClosing);
+        if (!isAnyClosing && now - checkedNanos < timeoutNanos / 2) {
+            return;
+        }
+        checkedNanos = now;
         healthyNanos.values().removeIf(reported -> now - reported > HEALTHY_TIMEOUTS * timeoutNanos);
         Map<String, List<String>> replicas = replicasOfMinorityRegions();
         quorums.keySet().forEach(region -> replicas.putIfAbsent(region, List.of()));
@@ -95,7 +104,8 @@ final class RegionQuorumKeeper {
     /** @param replicas the nodes that the region's quorum should have if all were healthy */
     private void keep(String region, List<String> replicas, long nowNanos) {
         RegionQuorum quorum = parts.state().regionQuorums().get(region);
-        List<String> healthy = replicas.stream().filter(this::isHealthy).toList();
+        List<String> healthy =
+                asMembers(region, replicas.stream().filter(this::isHealthy).toList());
         if (quorum != null && quorum.isClosing()) {
             busy.add(region);
             rounds.whenVisibleIn(region, quorum.version(), isClosed -> {
@@ -112,7 +122,7 @@ final class RegionQuorumKeeper {
             return;
         }
         long sinceNanos = differingSinceNanos.computeIfAbsent(region, _ -> nowNanos);
-        if (!healthy.equals(replicas) && nowNanos - sinceNanos < PATIENCE_TIMEOUTS * timeoutNanos) {
+        if (!healthy.equals(asMembers(region, replicas)) && nowNanos - sinceNanos < PATIENCE_TIMEOUTS * timeoutNanos) {
             return;
         }
         if (quorum == null) {
@@ -122,14 +132,21 @@ final class RegionQuorumKeeper {
         }
     }
 
+    /** A quorum of one would stop the writes of the region's other nodes whenever that replica is down. */
+    private List<String> asMembers(String region, List<String> replicas) {
+        boolean hasOtherNodes = replicas.size() == 1
+                && regions.nodes().stream()
+                                .filter(node -> regions.regionOf(node).equals(Optional.of(region)))
+                                .count()
+                        > 1;
+        return hasOtherNodes ? List.of() : replicas;
+    }
+
     /** A region that is cut off keeps its quorum, with which it still serves reads. */
     private boolean canClose(RegionQuorum quorum) {
         List<String> present = rounds.presentMembers(quorum);
-        Membership members = parts.raft().configuration().desired();
         long answering = present.stream()
-                .filter(node -> isHealthy(node)
-                        || (!members.includes(node)
-                                && parts.context().transport().isConnected(node)))
+                .filter(node -> isHealthy(node) || parts.context().transport().isConnected(node))
                 .count();
         return answering >= Math.min(quorum.writeCount(), present.size());
     }

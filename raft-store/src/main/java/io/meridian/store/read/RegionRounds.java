@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A replica may apply an entry before it is on its disk, and may lose its disk. It therefore answers reads only once
  * it has everything that was committed when it started. So a member without a replica counts as having every write.
+ * A member that cannot apply a write in time withdraws in the same way, until it has caught up again.
  */
 final class RegionRounds implements ReadIndexes.Quorum {
     // Far longer than a round trip within a region. After it, all members are asked.
@@ -35,7 +36,7 @@ final class RegionRounds implements ReadIndexes.Quorum {
     private final BooleanSupplier isServing;
     // The position of the first member that a read asks; advanced when one fails.
     private final AtomicInteger first = new AtomicInteger();
-    // Null until other nodes can see that this node has a replica.
+    // Reads need what was committed by this time. Null until other nodes can see that this node has a replica.
     private volatile @Nullable Long startedNanos;
 
     RegionRounds(ReadParts parts, BooleanSupplier isServing) {
@@ -46,8 +47,8 @@ final class RegionRounds implements ReadIndexes.Quorum {
         this.isServing = isServing;
     }
 
-    /** Call it once requests reach this object. */
-    void registered() {
+    /** Stops answering reads until the replica has what is committed by now. Call it first once requests arrive. */
+    synchronized void withdraw() {
         startedNanos = parts.context().clock().nanos();
     }
 
@@ -166,7 +167,7 @@ final class RegionRounds implements ReadIndexes.Quorum {
         boolean isWrite = request.getAwaitedIndex() > 0;
         for (String node : members) {
             Consumer<IndexResponse> count = answer ->
-                    tally.count(node, answer.getRefusal().isEmpty() || (isWrite && answer.getLacksReplica()), answer);
+                    tally.count(node, answer.getRefusal().isEmpty() || (isWrite && answer.getIsWithdrawn()), answer);
             if (node.equals(self)) {
                 answer(request, count);
             } else {
@@ -178,11 +179,7 @@ final class RegionRounds implements ReadIndexes.Quorum {
     /** Answers a member of the same epoch and incarnation. */
     void answer(ProgressRequest request, Consumer<IndexResponse> reply) {
         if (request.getAwaitedIndex() > 0) {
-            var _ = parts.progress()
-                    .whenApplied(
-                            request.getAwaitedIndex(),
-                            timeoutMillis,
-                            isApplied -> reply.accept(isApplied ? applied() : IndexCalls.refusal("it is behind")));
+            answerWrite(request.getAwaitedIndex(), reply);
             return;
         }
         if (!hasCaughtUp()) {
@@ -198,6 +195,28 @@ final class RegionRounds implements ReadIndexes.Quorum {
         reply.accept(isSame ? applied : IndexCalls.refusal("it knows another quorum"));
     }
 
+    private void answerWrite(long index, Consumer<IndexResponse> reply) {
+        if (!isServing.getAsBoolean()) {
+            reply.accept(withdrawn());
+            return;
+        }
+        var _ = parts.progress().whenApplied(index, timeoutMillis, isApplied -> {
+            if (isApplied) {
+                reply.accept(applied());
+            } else if (parts.freshness().silenceNanos() < timeoutMillis * 1_000_000) {
+                reply.accept(withdrawn());
+            } else {
+                // It could not catch up again, and a region that is cut off should keep serving reads.
+                reply.accept(IndexCalls.refusal("it is behind"));
+            }
+        });
+    }
+
+    private IndexResponse withdrawn() {
+        withdraw();
+        return IndexCalls.WITHDRAWN;
+    }
+
     private IndexResponse applied() {
         return IndexResponse.newBuilder()
                 .setAppliedIndex(parts.state().appliedIndex())
@@ -207,7 +226,7 @@ final class RegionRounds implements ReadIndexes.Quorum {
     /** Counts the answers of one round. */
     private static final class Tally {
         private final Consumer<@Nullable Indexes> completion;
-        // Each is decremented past its limit only if the other never is, so the round completes once.
+        // Each member answers once, so only one of these two counts can run out, and the round completes once.
         private int missing;
         private int failuresLeft;
         private Indexes highest = new Indexes(0, 0, "");

@@ -12,6 +12,7 @@ import io.meridian.store.read.ReadIndexes.Read;
 import io.meridian.store.transport.IndexCalls;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -21,6 +22,13 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaVisibility implements Visibility, IndexCalls.Handler {
     private static final IndexResponse OTHER_HISTORY = IndexCalls.refusal("it is in another epoch or incarnation");
 
+    /**
+     * Limit (waiting): Requests for a read index in flight to another region | {REMOTE_ROUNDS_MAX} per group | Further
+     * reads share one
+     */
+    private static final int REMOTE_ROUNDS_MAX = 64;
+
+    private final Semaphore remoteRounds = new Semaphore(REMOTE_ROUNDS_MAX);
     private final ReadParts parts;
     private final ReadQuorum leaderQuorum;
     private final ReadIndexes leaderIndexes;
@@ -48,7 +56,7 @@ public final class ReplicaVisibility implements Visibility, IndexCalls.Handler {
     /** Starts to answer other nodes. */
     public void open() {
         parts.context().transport().indexCalls().register(parts.raft().raftName(), this);
-        regionRounds.registered();
+        regionRounds.withdraw();
     }
 
     /** Call it only once the replica no longer serves: other nodes then count it as having no replica. */
@@ -58,6 +66,7 @@ public final class ReplicaVisibility implements Visibility, IndexCalls.Handler {
 
     /** Call it on every tick of the store. */
     public void tick() {
+        leaderIndexes.timeOutOverdue();
         regionIndexes.timeOutOverdue();
         keeper.tick();
     }
@@ -73,15 +82,20 @@ public final class ReplicaVisibility implements Visibility, IndexCalls.Handler {
         return quorum == null || quorum.isClosing() ? List.of() : quorum.members();
     }
 
+    /** The {@link #members} for this node's region. */
+    public List<String> ownMembers() {
+        RegionQuorum quorum = regionRounds.openQuorum();
+        return quorum == null ? List.of() : quorum.members();
+    }
+
     @Override
     public boolean findsReadIndexes() {
         return parts.batcher().isLeading() || parts.state().groupLevel() >= FeatureLevels.LEVEL_5;
     }
 
-    @Override
-    public void readIndex(boolean isLinearizable, Consumer<@Nullable ReadIndex> completion) {
+    private Read readFor(boolean isLinearizable, Consumer<@Nullable ReadIndex> completion) {
         long incarnation = parts.state().incarnation();
-        Read read = new Read() {
+        return new Read() {
             @Override
             public void confirmed(Indexes indexes) {
                 long index = isLinearizable ? indexes.committed() : indexes.acknowledged();
@@ -90,16 +104,25 @@ public final class ReplicaVisibility implements Visibility, IndexCalls.Handler {
 
             @Override
             public void failed(String reason) {
+                parts.counters().failedReadIndexes.increment();
                 completion.accept(null);
             }
         };
+    }
+
+    @Override
+    public void readIndex(boolean isLinearizable, Consumer<@Nullable ReadIndex> completion) {
+        Read read = readFor(isLinearizable, completion);
         if (!isLinearizable && regionRounds.openQuorum() != null) {
             regionIndexes.add(read);
         } else if (!findsReadIndexes()) {
             completion.accept(null);
-        } else if (leaderQuorum.isLeaderRemote()) {
+        } else if (leaderQuorum.isLeaderRemote() && remoteRounds.tryAcquire()) {
             // Waiting for a running round would add up to a second WAN round trip.
-            leaderQuorum.start(read);
+            leaderQuorum.start(readFor(isLinearizable, found -> {
+                remoteRounds.release();
+                completion.accept(found);
+            }));
         } else {
             leaderIndexes.add(read);
         }
@@ -131,7 +154,8 @@ public final class ReplicaVisibility implements Visibility, IndexCalls.Handler {
 
     @Override
     public void answer(ProgressRequest request, Consumer<IndexResponse> reply) {
-        if (isOf(request.getEpoch(), request.getIncarnation())) {
+        // A replica without a state has no history yet, and does not serve.
+        if (parts.state().incarnation() == 0 || isOf(request.getEpoch(), request.getIncarnation())) {
             regionRounds.answer(request, reply);
         } else {
             reply.accept(OTHER_HISTORY);

@@ -16,8 +16,9 @@ import java.util.function.Consumer;
  * that reads them. Thread-safe.
  */
 public final class IndexCalls {
-    private static final IndexResponse NO_REPLICA =
-            refusal("it has no replica").toBuilder().setLacksReplica(true).build();
+    /** The answer of a node that serves no read before it has caught up, such as one without a replica. */
+    public static final IndexResponse WITHDRAWN =
+            refusal("no replica serves there").toBuilder().setIsWithdrawn(true).build();
 
     private final PeerTransport transport;
     private final Map<String, Handler> handlers = new ConcurrentHashMap<>();
@@ -71,7 +72,7 @@ public final class IndexCalls {
         Handler handler = handlers.get(group);
         Consumer<IndexResponse> reply = response -> stream.reply(call, response);
         if (handler == null) {
-            reply.accept(NO_REPLICA);
+            reply.accept(WITHDRAWN);
         } else if (message instanceof LeaderIndexRequest request) {
             handler.answer(stream.from(), request, reply);
         } else {

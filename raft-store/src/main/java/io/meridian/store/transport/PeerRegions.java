@@ -135,6 +135,10 @@ public final class PeerRegions {
         byName.values().forEach(listener);
     }
 
+    public boolean hasRemoteNodes() {
+        return !byNode.isEmpty();
+    }
+
     /** Whether a node is known to be in another region. */
     public boolean isRemote(String node) {
         return byNode.containsKey(node);

@@ -197,7 +197,7 @@ public final class PeerTransport implements AutoCloseable {
         return pusher.push(group, term, committedIndex);
     }
 
-    /** Like {@link #pushCommit}, for one node, and an index that is applied here or was sent to any replica. */
+    /** Like {@link #pushCommit}, for one node, and an index that is visible here or was sent to any replica. */
     public void pushCommitTo(String node, String group, long term, long committedIndex) {
         pusher.push(node, group, term, committedIndex);
     }

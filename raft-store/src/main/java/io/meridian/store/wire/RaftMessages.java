@@ -2,9 +2,6 @@
 package io.meridian.store.wire;
 
 import static io.meridian.proto.RaftMessageKind.*;
-import static io.meridian.proto.RaftMessageKind.INDEX_RESPONSE;
-import static io.meridian.proto.RaftMessageKind.LEADER_INDEX_REQUEST;
-import static io.meridian.proto.RaftMessageKind.PROGRESS_REQUEST;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.google.protobuf.ByteString;

@@ -121,6 +121,8 @@ final class StreamEntryFeed implements EventFeed {
     }
 
     private void onReply(Reply reply, EventStream to) {
+        // Otherwise one failed round would send all of the stream's reads to the leader.
+        session.inputArrived();
         isReading = false;
         if (reply instanceof Reply.Failure failure && failure.kind() == FailureKind.REPLY_TOO_LARGE && !isOneAtATime) {
             isOneAtATime = true;

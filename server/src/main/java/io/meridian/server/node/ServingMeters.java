@@ -356,6 +356,16 @@ final class ServingMeters {
                 labels,
                 replica::evictedKeys);
         meters.count("meridian.group.applied.bytes", "Bytes of entries applied here.", labels, counters::entryBytes);
+        meters.gauge(
+                "meridian.group.region.quorum.members",
+                "Members of this region's quorum. With 0, reads at the level region ask the leader, as they do in the home region.",
+                labels,
+                () -> replica.visibility().ownMembers().size());
+        meters.count(
+                "meridian.group.read.index.failures",
+                "Requests for a read index that too few nodes answered. Their reads went to the leader.",
+                labels,
+                counters.failedReadIndexes::sum);
         meters.count("meridian.group.snapshots.saved", "Snapshots saved here.", labels, counters::snapshotsSaved);
         meters.count(
                 "meridian.group.snapshots.loaded",
