@@ -278,8 +278,7 @@ final class Dispatcher {
             case Command.Local local ->
                 Transactions.isExec(local)
                         ? transactions.needsReadIndex()
-                        // A new subscriber must not receive the messages that were published before.
-                        : local.spec().has(Flag.WATCHES) || local.spec().has(Flag.NAMES_CHANNELS);
+                        : local.spec().has(Flag.WATCHES);
         };
     }
 

@@ -7,6 +7,7 @@ import io.meridian.cluster.Client;
 import io.meridian.cluster.ClusterPlan;
 import io.meridian.cluster.LocalCluster;
 import io.meridian.cluster.ManagementClient;
+import io.meridian.cluster.Operator;
 import io.meridian.cluster.Rest;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.testkit.Await;
@@ -137,6 +138,9 @@ final class RegionLevelIT {
                     .startsWith("-UNKNOWN ")
                     .contains("too few replicas in region eu");
             assertThat(readiness(cluster)).contains("cannot acknowledge writes");
+            try (Operator operator = new Operator(cluster)) {
+                assertThat(operator.post("us-1", "doctor").body()).contains("no-region-quorum");
+            }
             assertThat(run(cluster, "eu-1", "GET k")).isEqualTo("v");
 
             // The probe recovers without another write.

@@ -386,6 +386,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Conne
     private void processPendingInput(ChannelHandlerContext open) {
         if (isStopped(open)) {
             pendingInput.clear();
+            processedBytes = receivedBytes;
         }
         ByteBuf next = state == InputState.OPEN ? pendingInput.poll() : null;
         if (next == null) {

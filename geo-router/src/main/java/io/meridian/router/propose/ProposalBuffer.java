@@ -261,7 +261,8 @@ public final class ProposalBuffer {
 
     private void append(InflightBatch batch, BatchClient client, ReplySink sink, Spec spec, int size, long heapBytes) {
         batch.clients.add(client);
-        batch.awaitsLocalApply |= client.awaitsLocalApply();
+        // A message that is not delivered here before its reply would reach a later subscriber.
+        batch.awaitsLocalApply |= client.awaitsLocalApply() || spec.has(Flag.COUNTS_SUBSCRIBERS);
         batch.sinks.add(sink);
         batch.commands.add(spec);
         batch.bytes += size;

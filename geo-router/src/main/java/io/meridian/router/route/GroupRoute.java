@@ -318,7 +318,8 @@ public final class GroupRoute {
             return true;
         }
         GroupView now = view;
-        long applied = now.appliedIndex();
+        // An entry's messages are delivered slightly after it is applied.
+        long applied = now instanceof Replica own ? own.deliveredIndex() : now.appliedIndex();
         long minIndex = now.minIndexOf(incarnation, index);
         if (now instanceof RemoteReplica remote) {
             // Without a local replica, later reads wait for the index on the upstream instead.

@@ -50,7 +50,7 @@ public record Finding(
                 "no-region-quorum",
                 why,
                 "Its clients' writes are applied, but answered with UNKNOWN. See "
-                        + "docs/runbooks.md#a-node-that-cannot-acknowledge-writes.");
+                        + "docs/runbooks.md#unconfirmed-writes.");
     }
 
     public Finding onNode(String name) {
