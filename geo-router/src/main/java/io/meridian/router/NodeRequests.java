@@ -24,6 +24,7 @@ import io.meridian.router.peer.ProcessWatch;
 import io.meridian.router.peer.ReadReports;
 import io.meridian.router.pubsub.SubscriberLiveness;
 import io.meridian.router.pubsub.SubscriberReports;
+import io.meridian.router.route.Layouts;
 import io.meridian.router.route.RouteTable;
 import io.meridian.rpc.Broadcast;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeRequests implements NodeCalls.Handler {
     private final NodeContext context;
     private final RouteTable routeTable;
+    private final Layouts layouts;
     private final Sessions sessions;
     private final NodeInspector diagnostics;
     private final long processId;
@@ -54,6 +56,7 @@ public final class NodeRequests implements NodeCalls.Handler {
     NodeRequests(
             NodeContext context,
             RouteTable routeTable,
+            Layouts layouts,
             Sessions sessions,
             NodeInspector diagnostics,
             NodeCalls calls,
@@ -61,6 +64,7 @@ public final class NodeRequests implements NodeCalls.Handler {
             long processId) {
         this.context = context;
         this.routeTable = routeTable;
+        this.layouts = layouts;
         this.sessions = sessions;
         this.diagnostics = diagnostics;
         this.calls = calls;
@@ -126,6 +130,9 @@ public final class NodeRequests implements NodeCalls.Handler {
                 }
                 yield CompletableFuture.completedFuture(Reply.OK);
             }
+            case LAYOUT_OF ->
+                CompletableFuture.completedFuture(
+                        Reply.Int.of(layouts.now(request.getLayoutOf()).generation()));
             case USAGE -> inBackground(usageHandler, request.getUsage());
             case GROUP_OPERATION -> inBackground(groupOperationHandler, request.getGroupOperation());
             case INDEX_FILES ->

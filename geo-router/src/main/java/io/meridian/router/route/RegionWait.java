@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.router.route;
 
+import io.meridian.engine.FeatureLevels;
+import io.meridian.engine.Reply;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.placement.Layout;
+import io.meridian.proto.NodeRequest;
 import io.meridian.router.common.Loop;
 import io.meridian.router.common.NodeContext;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -53,17 +57,22 @@ public final class RegionWait {
             Consumer<Boolean> completion) {
         List<EntryWait> waits = new ArrayList<>();
         if (entry != null) {
-            waits.add(new EntryWait(route, entry, deadlineNanos));
+            waits.add(new EntryWait(route, entry, null, deadlineNanos));
         }
         for (RoutedLayout layout : layouts) {
             for (Layout.Fence recorded : layout.layout().fences()) {
                 Layout.Fence fence = context.topology().surviving(recorded);
                 routes.find(fence.group())
                         .filter(other -> other.view().hasIncarnation(fence.incarnation()) && mayHaveQuorum(other))
+                        .filter(other -> Math.max(
+                                        route.view().featureLevel(),
+                                        other.view().featureLevel())
+                                >= FeatureLevels.LEVEL_5)
                         // The fence has survived into the current epoch.
                         .map(other -> new EntryWait(
                                 other,
                                 new Layout.Fence(fence.group(), fence.incarnation(), fence.index(), other.epoch()),
+                                layout,
                                 deadlineNanos))
                         .ifPresent(waits::add);
             }
@@ -91,6 +100,10 @@ public final class RegionWait {
     private final class EntryWait {
         private final GroupRoute route;
         private final Layout.Fence entry;
+        // The layout that has the entry as a fence; null for a write.
+        private final @Nullable RoutedLayout layout;
+        // The nodes that were asked for their layout, and whether they have it. Other threads update it.
+        private final Map<String, Boolean> hasLayout = new ConcurrentHashMap<>();
         private final long deadlineNanos;
         private final CompletableFuture<Boolean> outcome = new CompletableFuture<>();
         // The nodes, perhaps including this one, whose answer is outstanding. Other threads remove them.
@@ -99,7 +112,8 @@ public final class RegionWait {
         private @Nullable Future<?> retry;
         private boolean isEnded;
 
-        EntryWait(GroupRoute route, Layout.Fence entry, long deadlineNanos) {
+        EntryWait(GroupRoute route, Layout.Fence entry, @Nullable RoutedLayout layout, long deadlineNanos) {
+            this.layout = layout;
             this.route = route;
             this.entry = entry;
             this.deadlineNanos = deadlineNanos;
@@ -135,6 +149,39 @@ public final class RegionWait {
             }
             if (!isFirst || (upstream.isEmpty() && !route.hasApplied(entry.index()))) {
                 route.leader().filter(leader -> !leader.equals(context.self())).ifPresent(this::ask);
+            }
+            if (!isFirst && layout != null) {
+                askForLayouts(layout);
+            }
+        }
+
+        /**
+         * The fence may have been lost with its group's home region. It is not needed once every node of this region
+         * routes by the new layout.
+         */
+        private void askForLayouts(RoutedLayout wanted) {
+            List<String> others = context.topology().nodes().stream()
+                    .filter(node -> node.region().name().equals(context.region()))
+                    .map(node -> node.id().name())
+                    .filter(node -> !node.equals(context.self()))
+                    .toList();
+            if (others.stream().allMatch(node -> hasLayout.getOrDefault(node, false))) {
+                end(true);
+                return;
+            }
+            NodeRequest request =
+                    NodeRequest.newBuilder().setLayoutOf(wanted.database()).build();
+            for (String node : others) {
+                if (hasLayout.putIfAbsent(node, false) == null) {
+                    var _ = peers.call(node, request).whenComplete((reply, _) -> {
+                        if (reply instanceof Reply.Int generation
+                                && generation.value() >= wanted.layout().generation()) {
+                            hasLayout.put(node, true);
+                        } else {
+                            hasLayout.remove(node);
+                        }
+                    });
+                }
             }
         }
 

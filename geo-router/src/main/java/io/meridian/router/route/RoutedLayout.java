@@ -35,6 +35,10 @@ public final class RoutedLayout {
         return new RoutedLayout(database, layout, routes, isOn);
     }
 
+    int database() {
+        return database;
+    }
+
     public Layout layout() {
         return layout;
     }
