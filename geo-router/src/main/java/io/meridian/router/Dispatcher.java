@@ -116,6 +116,8 @@ final class Dispatcher {
     private boolean isPaused;
     // Whether the last offered command waits for a read index, or has it and is about to be offered again.
     private boolean isReading;
+    // Since when it has been waiting for read indexes.
+    private long readingSinceNanos;
     // Whether the last accepted command may write.
     private boolean writing;
     private long iteration = -1;
@@ -172,6 +174,7 @@ final class Dispatcher {
         if (order.isSuspended() || blocked.isBlocked()) {
             return backpressure.apply();
         }
+        long waitedNanos = isReading ? context.nanos() - readingSinceNanos : 0;
         beginOffer();
         ReplySink errorSink = replySink;
         boolean isAllowed = false;
@@ -208,7 +211,7 @@ final class Dispatcher {
                 return waitAt(Gate.SCRIPT_CACHE);
             }
 
-            sink = recorder.observed(spec, line, sink);
+            sink = recorder.observed(spec, line, sink, waitedNanos);
             errorSink = sink;
             Decision decision = routing.isPlain() ? Decision.ONE : routing.decide(command, args, transactions);
             if (decision == Decision.HELD) {
@@ -224,6 +227,7 @@ final class Dispatcher {
                 return waitAt(Gate.WAKE);
             }
             if (mustWaitForReadIndex(command, decision)) {
+                readingSinceNanos = context.nanos() - waitedNanos;
                 return waitAt(Gate.READ_INDEX);
             }
             return start(command, args, decision, sink);

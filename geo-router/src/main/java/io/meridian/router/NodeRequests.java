@@ -12,11 +12,13 @@ import io.meridian.engine.entry.CommandCodec;
 import io.meridian.engine.entry.GroupView;
 import io.meridian.engine.entry.Replica;
 import io.meridian.engine.entry.ReplyCodec;
+import io.meridian.proto.CatchUpRequest;
 import io.meridian.proto.ClientsRequest;
 import io.meridian.proto.GroupOperationRequest;
 import io.meridian.proto.Invalidation;
 import io.meridian.proto.NodeRequest;
 import io.meridian.proto.UsageRequest;
+import io.meridian.router.acl.ActiveUsers;
 import io.meridian.router.common.NodeContext;
 import io.meridian.router.diagnostics.NodeInspector;
 import io.meridian.router.peer.NodeCalls;
@@ -24,6 +26,7 @@ import io.meridian.router.peer.ProcessWatch;
 import io.meridian.router.peer.ReadReports;
 import io.meridian.router.pubsub.SubscriberLiveness;
 import io.meridian.router.pubsub.SubscriberReports;
+import io.meridian.router.route.CatchUp;
 import io.meridian.router.route.Layouts;
 import io.meridian.router.route.RouteTable;
 import io.meridian.rpc.Broadcast;
@@ -40,6 +43,7 @@ public final class NodeRequests implements NodeCalls.Handler {
     private final RouteTable routeTable;
     private final Layouts layouts;
     private final Sessions sessions;
+    private final ActiveUsers users;
     private final NodeInspector diagnostics;
     private final long processId;
     private final SubscriberReports subscriberReports;
@@ -58,6 +62,7 @@ public final class NodeRequests implements NodeCalls.Handler {
             RouteTable routeTable,
             Layouts layouts,
             Sessions sessions,
+            ActiveUsers users,
             NodeInspector diagnostics,
             NodeCalls calls,
             SubscriberReports subscriberReports,
@@ -66,6 +71,7 @@ public final class NodeRequests implements NodeCalls.Handler {
         this.routeTable = routeTable;
         this.layouts = layouts;
         this.sessions = sessions;
+        this.users = users;
         this.diagnostics = diagnostics;
         this.calls = calls;
         this.processId = processId;
@@ -133,6 +139,7 @@ public final class NodeRequests implements NodeCalls.Handler {
             case LAYOUT_OF ->
                 CompletableFuture.completedFuture(
                         Reply.Int.of(layouts.now(request.getLayoutOf()).generation()));
+            case CATCH_UP -> catchUp(request.getCatchUp());
             case USAGE -> inBackground(usageHandler, request.getUsage());
             case GROUP_OPERATION -> inBackground(groupOperationHandler, request.getGroupOperation());
             case INDEX_FILES ->
@@ -145,6 +152,16 @@ public final class NodeRequests implements NodeCalls.Handler {
                                 context.environment()::runInBackground);
             case KIND_NOT_SET -> throw new CorruptBytesException("unknown kind of node request");
         };
+    }
+
+    private CompletableFuture<Reply> catchUp(CatchUpRequest request) {
+        long timeoutMillis = Math.min(request.getTimeoutMillis(), context.requestTimeoutMillis());
+        return CatchUp.locally(routeTable, request.getGroup(), request.getIndex(), timeoutMillis)
+                .thenApply(_ -> {
+                    // A replica publishes an entry's index shortly before it reports whose users the entry changed.
+                    users.invalidate(request.getDatabase());
+                    return Reply.OK;
+                });
     }
 
     private <T> CompletableFuture<Reply> inBackground(@Nullable Function<T, Reply> handler, T request) {

@@ -159,8 +159,8 @@ public final class Router {
         Monitors monitors = new Monitors(context);
         NodeInspector local = new NodeInspector(context, counters.slowLog(), monitors, sessions::of);
         this.diagnostics = new DatabaseInspector(context, local, peers::call);
-        this.nodeRequests =
-                new NodeRequests(context, routeTable, layouts, sessions, local, peers::call, reports, reporterId);
+        this.nodeRequests = new NodeRequests(
+                context, routeTable, layouts, sessions, credentials.users(), local, peers::call, reports, reporterId);
         this.parts = new NodeParts(
                 context,
                 routeTable,

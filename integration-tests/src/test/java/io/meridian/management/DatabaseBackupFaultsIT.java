@@ -91,6 +91,32 @@ final class DatabaseBackupFaultsIT {
     }
 
     @Test
+    @Tag("long")
+    void aCompletedRestoreIsVisibleInADistantRegion() throws Exception {
+        ClusterPlan plan = new ClusterPlan(List.of("us", "west"), 1, 20, "")
+                .with(ManagementClient.SETTINGS)
+                .with("backup: {folder: " + saved() + "}");
+        try (LocalCluster cluster = LocalCluster.start(plan, folder)) {
+            BackedUpDatabase database = BackedUpDatabase.create(
+                    cluster, ManagementClient.of(cluster, "us-1", "alice"), "shop", ",'read_regions':['west']");
+            assertThat(database.run("us-1", "SET k saved")).containsExactly("OK");
+            String backup = database.backUp("one");
+            try (Client far = database.client("west-1")) {
+                assertThat(far.run("SET k later")).isEqualTo("OK");
+                Await.until(
+                        "west reads locally",
+                        () -> far.run("GET k").equals("later")
+                                && cluster.replica("west-1", "us").visibility().hasAllRegionWrites());
+                cluster.roundTripMillis(800);
+
+                database.restore(backup);
+
+                assertThat(far.run("GET k")).isEqualTo("saved");
+            }
+        }
+    }
+
+    @Test
     void theNextLeaderFinishesABackupAndARestoreAndNoClientSeesPartOfIt() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(planOf(3), folder)) {
             int keys = 3_000;

@@ -104,6 +104,30 @@ final class RegionLevelIT {
 
     @Test
     @Tag("long")
+    void aChangeOfUsersHoldsAtEveryNodeOfTheRegionOnceItIsAnswered() throws Exception {
+        ClusterPlan plan = ClusterPlan.oneRegion(3);
+        try (LocalCluster cluster = LocalCluster.start(plan, folder)) {
+            String leader = cluster.awaitLeader("us");
+            List<String> followers =
+                    plan.nodes().stream().filter(node -> !node.equals(leader)).toList();
+            try (Client admin = client(cluster, leader);
+                    Client user = client(cluster, followers.getFirst())) {
+                for (int i = 0; i < 100; i++) {
+                    assertThat(admin.run("ACL SETUSER u" + i + " on >secret +@all"))
+                            .isEqualTo("OK");
+                    assertThat(user.run("AUTH u" + i + " secret")).isEqualTo("OK");
+                    assertThat(admin.run("ACL SETUSER u" + i + " -ping")).isEqualTo("OK");
+                    assertThat(user.run("PING")).startsWith("-NOPERM");
+                }
+
+                cluster.kill(followers.getLast());
+                assertThat(admin.run("ACL DELUSER u0")).isEqualTo("1");
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
     void theQuorumFollowsTheHealthyReplicas() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(PLAN, folder)) {
             awaitQuorum(cluster, "eu-1", "eu-2", "eu-3");

@@ -3,7 +3,6 @@ package io.meridian.router.acl;
 
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
-import io.meridian.engine.CommandException;
 import io.meridian.engine.acl.AclUser;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.entry.GroupView;
@@ -17,8 +16,8 @@ import io.meridian.metadata.scram.ScramKeys;
 import io.meridian.proto.DatabaseView;
 import io.meridian.proto.KafkaCredentialRecord;
 import io.meridian.router.common.Access;
-import io.meridian.router.common.RouterErrors;
 import io.meridian.router.route.FeedWire;
+import io.meridian.router.route.GroupRoute;
 import io.meridian.router.route.RemoteReplica;
 import java.util.Arrays;
 import java.util.List;
@@ -278,9 +277,8 @@ final class DatabaseUsers {
     /** Throws if the group is known to have a lower feature level. */
     void requireLevel(int needed) {
         GroupView from = followed;
-        if (from != null && from.hasState() && from.featureLevel() < needed) {
-            List<String> awaited = from instanceof Replica own ? own.nodesBelowLevel(needed) : List.of();
-            throw new CommandException(RouterErrors.belowLevel(from.group(), from.featureLevel(), needed, awaited));
+        if (from != null && from.hasState()) {
+            GroupRoute.requireLevel(from, needed);
         }
     }
 

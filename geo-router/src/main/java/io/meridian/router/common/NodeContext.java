@@ -94,6 +94,15 @@ public final class NodeContext {
         return otherNodes;
     }
 
+    /** Those of {@link #otherNodes} that are in this node's region. */
+    public List<String> otherNodesOfRegion() {
+        return topology().nodes().stream()
+                .filter(node -> node.region().name().equals(region))
+                .map(node -> node.id().name())
+                .filter(node -> !node.equals(self()))
+                .toList();
+    }
+
     public PartitionReader partitionReader() {
         return partitionReader;
     }

@@ -234,12 +234,17 @@ public final class GroupRoute {
 
     /** Throws if the group has a lower feature level. */
     public void requireLevel(int needed) {
+        requireLevel(view, needed);
+    }
+
+    /** The same for any view of a group. */
+    public static void requireLevel(GroupView view, int needed) {
         int level = view.featureLevel();
         if (needed > level) {
             // An upstream does not report which nodes hold the feature level back.
             List<String> awaited =
                     view instanceof Replica localReplica ? localReplica.nodesBelowLevel(needed) : List.of();
-            throw new CommandException(RouterErrors.belowLevel(name(), level, needed, awaited));
+            throw new CommandException(RouterErrors.belowLevel(view.group(), level, needed, awaited));
         }
     }
 

@@ -34,6 +34,10 @@ public final class InternalReader {
         return new InternalProposer(context, routeTable, peers);
     }
 
+    public CatchUp catchUp() {
+        return new CatchUp(context, routeTable, peers);
+    }
+
     long nanos() {
         return context.nanos();
     }

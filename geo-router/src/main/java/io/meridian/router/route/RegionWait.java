@@ -160,11 +160,7 @@ public final class RegionWait {
          * routes by the new layout.
          */
         private void askForLayouts(RoutedLayout wanted) {
-            List<String> others = context.topology().nodes().stream()
-                    .filter(node -> node.region().name().equals(context.region()))
-                    .map(node -> node.id().name())
-                    .filter(node -> !node.equals(context.self()))
-                    .toList();
+            List<String> others = context.otherNodesOfRegion();
             if (others.stream().allMatch(node -> hasLayout.getOrDefault(node, false))) {
                 end(true);
                 return;

@@ -64,13 +64,17 @@ public final class CommandRecorder {
                 .orElse(null);
     }
 
-    /** Wraps the sink of a command that is about to run, if the audit log, a trace or a sample needs its reply. */
-    public ReplySink observed(Spec command, Args line, ReplySink sink) {
+    /**
+     * Wraps the sink of a command that is about to run, if the audit log, a trace or a sample needs its reply.
+     *
+     * @param waitedNanos its wait for a read index, which is part of its latency
+     */
+    public ReplySink observed(Spec command, Args line, ReplySink sink, long waitedNanos) {
         ReplySink timed = quota.traffic()
                 .activity()
-                .timed(command, sink, context.environment().clock());
+                .timed(command, sink, context.environment().clock(), waitedNanos);
         ReplySink audited = command.has(Flag.AUDITED) ? audit().recording(command, line, timed) : timed;
-        return traces == null ? audited : traces.sampling(command, audited);
+        return traces == null ? audited : traces.sampling(command, audited, waitedNanos);
     }
 
     /** The trace of the command being offered; null for nearly all commands. */

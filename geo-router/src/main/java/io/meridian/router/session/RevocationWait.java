@@ -5,6 +5,7 @@ import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.router.common.Loop;
 import io.meridian.router.common.SessionWaits;
+import io.meridian.router.route.CatchUp;
 import io.meridian.router.route.FailoverSafety;
 import io.meridian.router.route.UserCopies;
 import java.time.Duration;
@@ -15,20 +16,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the reply to a revocation until its database's groups have it, and no failover could undo it. Confined to the
- * event loop.
+ * Holds the reply to a revocation until its database's groups and the region's nodes have it, and no failover could
+ * undo it. Confined to the event loop.
  */
 final class RevocationWait implements SessionWaits.Wait {
     private final Loop loop;
     private final SessionWaits waits;
     private final FailoverSafety safety;
     private final CompletableFuture<Optional<String>> copies;
+    private final CompletableFuture<Void> spread;
     private final Consumer<Optional<Reply.Failure>> then;
     private @Nullable Future<?> timer;
     private boolean isDone;
 
     /**
      * @param copies see {@link UserCopies#start}
+     * @param neighbours see {@link CatchUp#inRegion}
      * @param then runs once, also if the client disconnects, with the error for a revocation that is not yet safe
      */
     RevocationWait(
@@ -36,24 +39,26 @@ final class RevocationWait implements SessionWaits.Wait {
             SessionWaits waits,
             FailoverSafety safety,
             CompletableFuture<Optional<String>> copies,
+            CompletableFuture<Void> neighbours,
             Consumer<Optional<Reply.Failure>> then) {
         this.loop = loop;
         this.waits = waits;
         this.safety = safety;
         this.copies = copies;
+        this.spread = CompletableFuture.allOf(copies, neighbours);
         this.then = then;
     }
 
     /** @param timeoutMillis 0 to decide without asking any replica */
     void start(long timeoutMillis) {
-        if (timeoutMillis == 0 || (safety.isDecided() && copies.isDone())) {
+        if (timeoutMillis == 0 || (safety.isDecided() && spread.isDone())) {
             finish();
             return;
         }
         waits.add(this);
         timer = loop.scheduleCancellable(this::finish, timeoutMillis);
         if (safety.isDecided()) {
-            finishAfterCopies();
+            finishOnceSpread();
         } else {
             ask(Duration.ofMillis(timeoutMillis));
         }
@@ -66,18 +71,18 @@ final class RevocationWait implements SessionWaits.Wait {
         var _ = safety.ask(timeout)
                 .thenRun(() -> loop.run(() -> {
                     if (safety.isDecided()) {
-                        finishAfterCopies();
+                        finishOnceSpread();
                     } else {
                         loop.schedule(() -> ask(timeout), FailoverSafety.RETRY_MILLIS);
                     }
                 }));
     }
 
-    private void finishAfterCopies() {
-        if (copies.isDone()) {
+    private void finishOnceSpread() {
+        if (spread.isDone()) {
             finish();
         } else {
-            var _ = copies.whenComplete((_, _) -> loop.run(this::finish));
+            var _ = spread.whenComplete((_, _) -> loop.run(this::finish));
         }
     }
 

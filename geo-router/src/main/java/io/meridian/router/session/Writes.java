@@ -130,8 +130,8 @@ public final class Writes implements BatchClient {
     }
 
     /**
-     * Holds the reply to the revocation that is about to be sent, until its entry would survive a failover. The
-     * pipeline must be suspended.
+     * Holds the reply to the revocation that is about to be sent, see {@link RevocationWait}. The pipeline
+     * must be suspended.
      *
      * @param unconfirmed builds the reply if that is not confirmed in time, from the group's reply and the error
      */
@@ -152,7 +152,9 @@ public final class Writes implements BatchClient {
             CompletableFuture<Optional<String>> copies = changesUsers
                     ? UserCopies.start(reader, database, route, writtenIndex)
                     : CompletableFuture.completedFuture(Optional.empty());
-            new RevocationWait(loop, waits, FailoverSafety.of(reader, entry, layout), copies, unsafe -> {
+            CompletableFuture<Void> neighbours =
+                    changesUsers ? reader.catchUp().inRegion(entry, database) : CompletableFuture.completedFuture(null);
+            new RevocationWait(loop, waits, FailoverSafety.of(reader, entry, layout), copies, neighbours, unsafe -> {
                         order.deferredEnded();
                         sink.reply(unsafe.map(error -> unconfirmed.apply(reply, error))
                                 .orElse(reply));

@@ -83,14 +83,14 @@ public final class Activity {
     }
 
     /** Wraps the sink of a command that is about to run, if it is to be timed. EXEC counts as a write. */
-    public ReplySink timed(Spec command, ReplySink sink, NodeClock clock) {
+    public ReplySink timed(Spec command, ReplySink sink, NodeClock clock, long waitedNanos) {
         Sampler sampler = command.has(Flag.READONLY) ? reads : writes;
         boolean isTimed = command.has(Flag.READONLY) || command.has(Flag.WRITE) || command.has(Flag.ENDS_TRANSACTION);
         int weight = isTimed && !command.has(Flag.BLOCKING) ? sampler.nextWeight() : 0;
         if (weight == 0) {
             return sink;
         }
-        long startNanos = clock.nanos();
+        long startNanos = clock.nanos() - waitedNanos;
         return new ReplySink() {
             @Override
             public void reply(Reply reply) {

@@ -44,7 +44,7 @@ public final class SessionTraces {
     }
 
     /** Wraps the sink of an offered command if it is sampled. A command that is not accepted leaves no trace. */
-    public ReplySink sampling(Spec command, ReplySink sink) {
+    public ReplySink sampling(Spec command, ReplySink sink, long waitedNanos) {
         Tracer to = tracer;
         if (!to.samples()) {
             return sink;
@@ -53,7 +53,7 @@ public final class SessionTraces {
         offered = open;
         String database = clientState.database().orElse("");
         String client = clientState.caller().address();
-        long startNanos = environment.stopwatchNanos();
+        long startNanos = environment.stopwatchNanos() - waitedNanos;
         return reply -> {
             String error = reply instanceof Reply.Failure failure ? codeOf(command, failure) : "";
             String name = command.name().replace('|', ' ');

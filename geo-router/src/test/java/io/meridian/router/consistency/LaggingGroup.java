@@ -14,12 +14,14 @@ import io.meridian.engine.entry.Attempts;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.entry.Replica;
+import io.meridian.engine.entry.Visibility;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.notify.Effects;
 import io.meridian.router.local.WatchVersions;
 import io.meridian.router.route.Peers;
 import io.meridian.router.testing.ManualTime;
 import io.meridian.router.testing.NoPeers;
+import io.meridian.router.testing.NoVisibility;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -292,6 +294,11 @@ final class LaggingGroup {
         public Runnable whenChanged(int database, int number, Bytes key, Runnable action) {
             // Only the users are watched, and they never change here.
             return () -> {};
+        }
+
+        @Override
+        public Visibility visibility() {
+            return new NoVisibility();
         }
 
         @Override

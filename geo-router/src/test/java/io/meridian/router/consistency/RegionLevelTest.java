@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.Visibility;
 import io.meridian.metadata.Consistency;
+import io.meridian.router.stats.ActivityCounts;
 import io.meridian.router.testing.EngineReplica;
 import io.meridian.router.testing.RemoteLeaderFixture;
 import java.util.ArrayList;
@@ -80,6 +81,19 @@ class RegionLevelTest extends RemoteLeaderFixture {
         fetchIndex(3, "");
         assertThat(rounds).hasSize(2);
         assertThat(leaderReads).isEmpty();
+    }
+
+    @Test
+    void aReadsLatencyIncludesItsWaitForTheIndex() {
+        assertThat(send("GET k")).isFalse();
+        time.pass(30);
+        rounds.getFirst().accept(new Visibility.ReadIndex(EngineReplica.INCARNATION, 3, ""));
+        time.settle();
+        assertThat(send("GET k")).isTrue();
+
+        int database = session.chargedDatabase();
+        assertThat(router.nodeTraffic().drain(database).at(ActivityCounts.READ_NANOS))
+                .isEqualTo(30_000_000);
     }
 
     @Test

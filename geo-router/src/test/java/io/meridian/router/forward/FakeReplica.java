@@ -7,7 +7,9 @@ import io.meridian.engine.Reply;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.Replica;
+import io.meridian.engine.entry.Visibility;
 import io.meridian.engine.notify.Effects;
+import io.meridian.router.testing.NoVisibility;
 import io.meridian.testkit.Await;
 import java.util.List;
 import java.util.Optional;
@@ -145,6 +147,11 @@ final class FakeReplica implements Replica {
     @Override
     public Runnable whenChanged(int database, int number, Bytes key, Runnable action) {
         throw new IllegalStateException("nobody waits here");
+    }
+
+    @Override
+    public Visibility visibility() {
+        return new NoVisibility();
     }
 
     @Override

@@ -46,7 +46,7 @@ public final class EngineReplica implements Replica, AutoCloseable {
     /** The default incarnation. */
     public static final long INCARNATION = 7;
 
-    private volatile Visibility visibility = Visibility.NONE;
+    private volatile Visibility visibility = new NoVisibility();
 
     private static final long OWN_ORIGIN = 1L << 40;
 

@@ -13,6 +13,7 @@ import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CommandBatch.Outcome;
 import io.meridian.engine.entry.EntryWriter;
 import io.meridian.engine.entry.Replica;
+import io.meridian.engine.entry.Visibility;
 import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.notify.Effects;
 import java.util.ArrayDeque;
@@ -331,6 +332,11 @@ public final class SimulatedGroup {
         @Override
         public Runnable whenChanged(int database, int number, Bytes key, Runnable action) {
             return watches.add(new Effects.Name(database, number, key), action);
+        }
+
+        @Override
+        public Visibility visibility() {
+            return new NoVisibility();
         }
 
         @Override

@@ -30,7 +30,7 @@ public final class ReplicaVisibility implements Visibility, IndexCalls.Handler {
 
     private final Semaphore remoteRounds = new Semaphore(REMOTE_ROUNDS_MAX);
     private final ReadParts parts;
-    private final ReadQuorum leaderQuorum;
+    private final LeaderRounds leaderRounds;
     private final ReadIndexes leaderIndexes;
     private final RegionRounds regionRounds;
     private final ReadIndexes regionIndexes;
@@ -39,9 +39,9 @@ public final class ReplicaVisibility implements Visibility, IndexCalls.Handler {
     public ReplicaVisibility(ReadParts parts, Supplier<Optional<String>> leader, BooleanSupplier isServing) {
         long deadlineMillis = parts.context().tuning().readDeadlineMillis();
         this.parts = parts;
-        this.leaderQuorum = new ReadQuorum(parts, leader);
+        this.leaderRounds = new LeaderRounds(parts, leader);
         this.leaderIndexes =
-                new ReadIndexes(leaderQuorum, deadlineMillis, parts.context().clock());
+                new ReadIndexes(leaderRounds, deadlineMillis, parts.context().clock());
         this.regionRounds = new RegionRounds(parts, isServing);
         this.regionIndexes =
                 new ReadIndexes(regionRounds, deadlineMillis, parts.context().clock());
@@ -117,9 +117,9 @@ public final class ReplicaVisibility implements Visibility, IndexCalls.Handler {
             regionIndexes.add(read);
         } else if (!findsReadIndexes()) {
             completion.accept(null);
-        } else if (leaderQuorum.isLeaderRemote() && remoteRounds.tryAcquire()) {
+        } else if (leaderRounds.isLeaderRemote() && remoteRounds.tryAcquire()) {
             // Waiting for a running round would add up to a second WAN round trip.
-            leaderQuorum.start(readFor(isLinearizable, found -> {
+            leaderRounds.start(readFor(isLinearizable, found -> {
                 remoteRounds.release();
                 completion.accept(found);
             }));
@@ -130,7 +130,7 @@ public final class ReplicaVisibility implements Visibility, IndexCalls.Handler {
 
     @Override
     public boolean hasAllRegionWrites() {
-        return leaderQuorum.leadsAlone() || regionRounds.isOnlyMember();
+        return leaderRounds.leadsAlone() || regionRounds.isOnlyMember();
     }
 
     @Override
@@ -146,7 +146,7 @@ public final class ReplicaVisibility implements Visibility, IndexCalls.Handler {
     @Override
     public void answer(String node, LeaderIndexRequest request, Consumer<IndexResponse> reply) {
         if (isOf(request.getEpoch(), request.getIncarnation())) {
-            leaderQuorum.answer(node, request, leaderIndexes, reply);
+            leaderRounds.answer(node, request, leaderIndexes, reply);
         } else {
             reply.accept(OTHER_HISTORY);
         }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -213,6 +214,17 @@ public final class GroupCalls {
                     : reader.readNearest(group, database, line, READ_MILLIS);
         } catch (TimeoutException unanswered) {
             throw Kind.UNAVAILABLE.error(String.valueOf(unanswered.getMessage()));
+        } catch (InterruptedException _) {
+            throw ControlException.interrupted(Kind.UNAVAILABLE);
+        }
+    }
+
+    /** Waits until all reachable nodes have an entry that has changed a database. */
+    public void awaitEverywhere(Layout.Fence entry, int database) {
+        CountDownLatch ended = new CountDownLatch(1);
+        var _ = reader.catchUp().everywhere(entry, database).thenRun(ended::countDown);
+        try {
+            ended.await();
         } catch (InterruptedException _) {
             throw ControlException.interrupted(Kind.UNAVAILABLE);
         }

@@ -206,9 +206,7 @@ public interface Replica extends GroupView {
     void readLinearizable(int database, int number, Query query, Executor reader, ReadCompletion completion);
 
     /** Finds read indexes, and makes writes visible in a region. */
-    default Visibility visibility() {
-        return Visibility.NONE;
-    }
+    Visibility visibility();
 
     /** Proposes a batch, or fails it if this replica is not the leader. The completion runs on any thread. */
     void submit(CommandBatch batch, CommandBatch.Completion completion);

@@ -12,34 +12,6 @@ import org.jspecify.annotations.Nullable;
  * must be short.
  */
 public interface Visibility {
-    /** For a replica that finds no read index, so that such reads go to the leader. */
-    Visibility NONE = new Visibility() {
-        @Override
-        public boolean findsReadIndexes() {
-            return false;
-        }
-
-        @Override
-        public void readIndex(boolean isLinearizable, Consumer<@Nullable ReadIndex> completion) {
-            completion.accept(null);
-        }
-
-        @Override
-        public boolean hasAllRegionWrites() {
-            return false;
-        }
-
-        @Override
-        public boolean hasQuorum(String region) {
-            return false;
-        }
-
-        @Override
-        public void whenVisibleIn(String region, long index, Consumer<Boolean> completion) {
-            completion.accept(true);
-        }
-    };
-
     /**
      * A read that began before its index was requested may run on any replica that has applied the index.
      *

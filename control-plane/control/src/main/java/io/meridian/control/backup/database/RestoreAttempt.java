@@ -447,6 +447,12 @@ final class RestoreAttempt {
         long restored =
                 locks.stream().filter(lock -> lock.isAt(id, Stage.RESTORED)).count();
         boolean isComplete = restored == locks.size();
+        if (isComplete) {
+            // The owner may learn of the outcome in any region, and then read there.
+            layout.groups()
+                    .forEach(group -> context.groups()
+                            .awaitEverywhere(callsTo(group).readStatus().entry(), database));
+        }
         String reason = restored == 0
                 ? error
                 : error + "; a failover has undone it in some of the database's groups, so restore the backup again";

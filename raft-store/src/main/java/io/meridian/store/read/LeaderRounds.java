@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Other replicas ask their leader, and with three voters that is the only round trip: the asking voter's term completes
  * the leader's majority. Thread-safe.
  */
-final class ReadQuorum implements ReadIndexes.Quorum {
+final class LeaderRounds implements ReadIndexes.Quorum {
     // Far longer than a round trip within a region. After it, JRaft asks all voters.
     private static final long TERM_MILLIS_MAX = 50;
     private static final byte[] NO_CONTEXT = new byte[0];
@@ -40,7 +40,7 @@ final class ReadQuorum implements ReadIndexes.Quorum {
     /** The term quorum for the voters of a term in which this replica led. */
     private record CachedQuorum(long term, List<PeerId> voters, TermQuorum<PeerId> terms) {}
 
-    ReadQuorum(ReadParts parts, Supplier<Optional<String>> leader) {
+    LeaderRounds(ReadParts parts, Supplier<Optional<String>> leader) {
         this.parts = parts;
         this.raft = parts.raft();
         this.batcher = parts.batcher();
