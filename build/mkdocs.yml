@@ -91,6 +91,7 @@ nav:
       - docs/reference/metrics.md
       - docs/reference/what-survives.md
   - docs/benchmarks.md
+  - docs/other-benchmarks.md
   - CHANGELOG.md
   - Internals:
       - ARCHITECTURE.md
