@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.cluster.Client;
 import io.meridian.cluster.ClusterPlan;
+import io.meridian.cluster.Collector;
 import io.meridian.cluster.LocalCluster;
 import io.meridian.cluster.Operator;
 import io.meridian.store.state.AppliedState;
@@ -199,6 +200,29 @@ final class ReadIndexFaultsIT {
             }
             // A reply waits for the local replica only so long, which a busy machine may exceed.
             assertThat(early.values()).allMatch(count -> count <= 10);
+        }
+    }
+
+    @Test
+    void aReadsTraceIncludesItsWaitForTheIndex() throws Exception {
+        try (Collector collector = Collector.start()) {
+            String settings = "traces: {endpoint: \"%s\", one-in: 1}\n".formatted(collector.endpoint());
+            try (LocalCluster cluster =
+                            LocalCluster.start(new ClusterPlan(List.of("us", "eu"), 1, 600, settings), folder);
+                    Client client = client(cluster, "eu-1", "linearizable")) {
+                assertThat(client.run("STRLEN k")).isEqualTo("0");
+                assertThat(client.field("MERIDIAN LAST", "node")).isEqualTo("eu-1");
+
+                Await.until(
+                        "the span has arrived",
+                        () -> collector.spans().stream()
+                                .anyMatch(span -> span.getName().equals("STRLEN")));
+                assertThat(collector.spans())
+                        .filteredOn(span -> span.getName().equals("STRLEN"))
+                        .extracting(span -> (span.getEndTimeUnixNano() - span.getStartTimeUnixNano()) / 1_000_000)
+                        .singleElement()
+                        .satisfies(millis -> assertThat(millis).isGreaterThan(500));
+            }
         }
     }
 
