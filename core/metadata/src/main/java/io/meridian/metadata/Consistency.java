@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  */
 public record Consistency(Level level, long stalenessMillis) {
     /** The valid levels, for error messages. */
-    public static final String EXPECTED = "one of eventual, session, region, bounded=<ms>, linearizable";
+    public static final String EXPECTED = "one of eventual, session, region, bounded=<ms from 1>, linearizable";
 
     public static final Consistency EVENTUAL = new Consistency(Level.EVENTUAL, 0);
     public static final Consistency SESSION = new Consistency(Level.SESSION, 0);
