@@ -57,6 +57,9 @@ public final class BatchChecker {
         long minTimestamp = Long.MAX_VALUE;
         long maxTimestamp = BatchHeader.NO_TIMESTAMP;
         expandedBytes += Batches.isCompressed(batch) ? DECOMPRESSOR_COST_BYTES : 0;
+        // Snappy expands whole blocks, even if the first record is refused.
+        long declaredBytes = SnappyBlocks.expandedBytesOf(batch);
+        expandedBytes += declaredBytes;
         RecordCursor records = RecordCursor.open(batch);
         try (records) {
             for (long offset = 0; records.next(); offset++) {
@@ -70,7 +73,7 @@ public final class BatchChecker {
                 }
             }
         } finally {
-            expandedBytes += records.expandedBytes();
+            expandedBytes += Math.max(0, records.expandedBytes() - declaredBytes);
         }
         // Retention and the search by time rely on this field, which some clients leave unset.
         if (header.maxTimestamp() != maxTimestamp) {

@@ -2,6 +2,7 @@
 package io.meridian.kafka.record;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.segment.BatchHeader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.foreign.Arena;
@@ -41,6 +42,13 @@ final class SnappyBlocks {
     /** Also checks the declared lengths. */
     static boolean hasLargeBlock(Bytes compressed) {
         return lengthsOf(compressed).getMax() > SHARED_BLOCK_BYTES_MAX;
+    }
+
+    /** The length that a batch's blocks declare; 0 for another codec. */
+    static long expandedBytesOf(Bytes batch) {
+        return Batches.codecOf(batch) == CompressionType.SNAPPY
+                ? lengthsOf(batch.slice(BatchHeader.BYTES, batch.length())).getSum()
+                : 0;
     }
 
     /** Waits until no other stream from this method is open. */

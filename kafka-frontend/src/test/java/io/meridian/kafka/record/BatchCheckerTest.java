@@ -22,6 +22,7 @@ import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
@@ -204,6 +205,23 @@ class BatchCheckerTest {
                     .isTrue();
         }
         assertThatThrownBy(() -> request.check("t", 5, Bytes.of(below))).isInstanceOf(RecordTooLargeException.class);
+    }
+
+    @Test
+    void aSnappyBatchThatIsRefusedEarlyCountsAsExpanded() throws IOException {
+        byte[] header = batchOf(CompressionType.SNAPPY, new SimpleRecord(1, new byte[1]));
+        // The first record is malformed, but its block is expanded as a whole.
+        byte[] block = Snappy.compress(new byte[RecordCursor.EXPANDED_BYTES_MAX]);
+        Bytes batch = Bytes.of(sealed(ByteBuffer.allocate(BatchHeader.BYTES + block.length)
+                .put(header, 0, BatchHeader.BYTES)
+                .put(block)
+                .array()));
+
+        BatchChecker request = new BatchChecker(true);
+        for (int i = 0; i < 4; i++) {
+            assertThatThrownBy(() -> request.check("t", 0, batch)).isInstanceOf(InvalidRecordException.class);
+        }
+        assertThatThrownBy(() -> request.check("t", 0, batch)).isInstanceOf(RecordTooLargeException.class);
     }
 
     @Test
