@@ -17,11 +17,9 @@ import java.util.List;
  */
 final class RespDecoder {
     private static final int NONE = -1;
-    private static final int RETAINED_ARGS_MAX = 4096;
-    private static final byte[] EMPTY = new byte[0];
 
     private final int requestBytesMax;
-    private Args args = new Args();
+    private final Args args = new Args();
     private boolean isAuthenticated;
     // The read position in the current command. All positions are indexes into the array passed to decode.
     private int position;
@@ -66,11 +64,7 @@ final class RespDecoder {
     /** Restarts at index 0 of another array. Drops the old array, and frees an unusually large argument list. */
     void reset() {
         restart(0);
-        if (args.capacity() > RETAINED_ARGS_MAX) {
-            args = new Args();
-        } else {
-            args.begin(EMPTY);
-        }
+        args.release();
     }
 
     /**

@@ -15,6 +15,10 @@ public final class Args {
     /** The overhead of one argument: its bounds, and the slice that a parser creates for it. */
     private static final int ARG_BYTES = 40;
 
+    private static final int RETAINED_ARGS_MAX = 4096;
+    private static final int INITIAL_BOUNDS = 16;
+    private static final byte[] EMPTY = new byte[0];
+
     private byte[] array;
     // The start and end of argument i are at 2i and 2i+1.
     private int[] bounds;
@@ -24,8 +28,8 @@ public final class Args {
     private Bytes attached = Bytes.EMPTY;
 
     public Args() {
-        this.array = new byte[0];
-        this.bounds = new int[16];
+        this.array = EMPTY;
+        this.bounds = new int[INITIAL_BOUNDS];
     }
 
     /** Creates a command line with its own array, for tests and callers outside the hot path. */
@@ -57,6 +61,14 @@ public final class Args {
         this.featureLevel = 0;
         this.isFromScript = false;
         this.attached = Bytes.EMPTY;
+    }
+
+    /** Clears a reused command line, so that it keeps neither its array nor an unusually long argument list. */
+    public void release() {
+        begin(EMPTY);
+        if (capacity() > RETAINED_ARGS_MAX) {
+            bounds = new int[INITIAL_BOUNDS];
+        }
     }
 
     /** Points this command line at a larger copy of its array. */
@@ -131,7 +143,7 @@ public final class Args {
         return count;
     }
 
-    /** How many arguments fit without an allocation. Reuse does not lower it. */
+    /** How many arguments fit without an allocation. Only {@link #release} lowers it. */
     public int capacity() {
         return bounds.length / 2;
     }

@@ -60,6 +60,10 @@ final class ColdPrefetch {
         }
     }
 
+    void endEntry() {
+        reader.release();
+    }
+
     private void collect(ByteReader in, int items) {
         for (int i = 0; i < items; i++) {
             switch (reader.next(in)) {

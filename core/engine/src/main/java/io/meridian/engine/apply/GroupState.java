@@ -516,6 +516,7 @@ public final class GroupState {
 
     void end(long index) {
         keys.endEntry(epochMillis);
+        items.endEntry();
         appliedIndex = index;
         isApplying = false;
     }

@@ -132,6 +132,11 @@ final class Items {
         refusesLostWrites = false;
     }
 
+    void endEntry() {
+        reader.release();
+        coldPrefetch.endEntry();
+    }
+
     /** Applies the reader's next item, and returns its reply or error, including OOM when memory is full. */
     Reply apply(ByteReader in, EntryContext at) {
         int start = in.at();

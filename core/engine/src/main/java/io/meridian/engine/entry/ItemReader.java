@@ -76,6 +76,11 @@ public final class ItemReader {
         };
     }
 
+    /** Drops the last command line, which would keep its whole entry in the heap. */
+    public void release() {
+        line.args.release();
+    }
+
     /** The database of the last item read. */
     public int database() {
         return database;

@@ -22,6 +22,7 @@ import io.meridian.engine.family.zset.SortedSetValue;
 import io.meridian.engine.keyspace.Keyspace;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.testing.Allocated;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -35,6 +36,24 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EntryBoundsTest {
     private final Entries entries = new Entries();
     private final GroupState state = GroupState.initialized(AllCommands.TABLE, 1, 2);
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SET k", "RPUSH l", "PUBLISH c", "EVAL return(redis.call('ECHO',ARGV[1])) 0"})
+    void anIdleGroupDoesNotKeepItsLastEntry(String command) {
+        WeakReference<byte[]> entry = applyAndForget(command + " " + "x".repeat(100_000));
+
+        System.gc();
+
+        assertThat(entry.refersTo(null)).as("the entry has been collected").isTrue();
+        assertThat(state.appliedIndex()).isPositive();
+    }
+
+    private WeakReference<byte[]> applyAndForget(String command) {
+        Entries once = new Entries();
+        Bytes entry = once.entry(1, once.batch(command));
+        assertThat(apply(state, entry)).noneMatch(Reply.Failure.class::isInstance);
+        return new WeakReference<>(entry.array());
+    }
 
     @ParameterizedTest
     @ValueSource(
