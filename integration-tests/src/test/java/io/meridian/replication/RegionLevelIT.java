@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.replication;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.cluster.Client;
@@ -10,10 +11,13 @@ import io.meridian.cluster.ManagementClient;
 import io.meridian.cluster.Operator;
 import io.meridian.cluster.Rest;
 import io.meridian.engine.FeatureLevels;
+import io.meridian.engine.Reply;
 import io.meridian.testkit.Await;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -124,6 +128,51 @@ final class RegionLevelIT {
                 assertThat(admin.run("ACL DELUSER u0")).isEqualTo("1");
             }
         }
+    }
+
+    @Test
+    @Tag("long")
+    void aChangeOfUsersWaitsForItsOwnNodeButNoSilentNodeMakesItFail() throws Exception {
+        ClusterPlan plan = ClusterPlan.oneRegion(3).with(SETTINGS);
+        try (LocalCluster cluster = LocalCluster.start(plan, folder)) {
+            String leader = cluster.awaitLeader("us");
+            List<String> followers =
+                    plan.nodes().stream().filter(node -> !node.equals(leader)).toList();
+            String node = followers.getFirst();
+            try (Client admin = client(cluster, node);
+                    Client user = client(cluster, node);
+                    Rest rest = Rest.open(cluster.restUrl(node) + "/pipeline", LocalCluster.token("us"))) {
+                assertThat(admin.run("ACL SETUSER bob on >secret +@all")).isEqualTo("OK");
+                assertThat(user.run("AUTH bob secret")).isEqualTo("OK");
+
+                stall(cluster, node, new CompletableFuture<Void>().completeOnTimeout(null, 300, MILLISECONDS));
+                assertThat(admin.run("ACL SETUSER bob -ping")).isEqualTo("OK");
+                assertThat(user.run("PING")).startsWith("-NOPERM");
+
+                CompletableFuture<Void> resumed = new CompletableFuture<>();
+                stall(cluster, followers.getLast(), resumed);
+                try {
+                    String changes = String.join(",", Collections.nCopies(8, "[\"ACL\",\"SETUSER\",\"eve\"]"));
+                    assertThat(rest.send("[" + changes + "]", Map.of("Meridian-Consistency", "region"))
+                                    .body())
+                            .isEqualTo("[" + String.join(",", Collections.nCopies(8, "{\"result\":\"OK\"}")) + "]");
+                } finally {
+                    resumed.complete(null);
+                }
+            }
+        }
+    }
+
+    /** Keeps a replica from applying entries for a while, as a long read does. */
+    private static void stall(LocalCluster cluster, String node, CompletableFuture<Void> end) {
+        CompletableFuture<Void> began = new CompletableFuture<>();
+        Thread.ofPlatform()
+                .start(() -> cluster.replica(node, "us").readCounters(0, _ -> {
+                    began.complete(null);
+                    end.join();
+                    return Reply.OK;
+                }));
+        began.join();
     }
 
     @Test

@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class CatchUp {
     /**
-     * Limit (waiting): An ACL command's wait for the other nodes of its region | {USERS_MILLIS} | It is answered, and a
-     * silent node learns of the change later
+     * Limit (waiting): An ACL command's wait for the nodes of its region | {USERS_MILLIS}; over REST, only in the first
+     * half of {@code timeouts.request} | It is answered, and a silent node learns of the change later
      */
     private static final long USERS_MILLIS = 1_000;
 
@@ -32,17 +32,32 @@ public final class CatchUp {
         this.peers = peers;
     }
 
-    /** Completes once the other nodes of this region know the users that a database has after an entry. */
-    public CompletableFuture<Void> inRegion(Layout.Fence entry, int database) {
-        return on(context.otherNodesOfRegion(), entry, database, USERS_MILLIS);
+    /**
+     * Completes once the nodes of this region know the users that a database has after an entry.
+     *
+     * @param leftMillis what is left of the request's timeout. Half of that timeout is kept for the waits that later
+     *     commands of the request cannot do without
+     */
+    public CompletableFuture<Void> inRegion(Layout.Fence entry, int database, long leftMillis) {
+        long millis = Math.min(USERS_MILLIS, leftMillis - context.requestTimeoutMillis() / 2);
+        return millis > 0
+                ? hereAndOn(context.otherNodesOfRegion(), entry, database, millis)
+                : CompletableFuture.completedFuture(null);
     }
 
-    /** Completes once all nodes have an entry, or after the request timeout. */
+    /**
+     * Completes once all nodes have an entry.
+     *
+     * <p>Limit (backups): A restore's wait for all nodes to have its keys | {@code timeouts.request} | It is reported
+     * as complete, and a silent node gets the keys later
+     */
     public CompletableFuture<Void> everywhere(Layout.Fence entry, int database) {
-        long millis = context.requestTimeoutMillis();
+        return hereAndOn(context.otherNodes(), entry, database, context.requestTimeoutMillis());
+    }
+
+    private CompletableFuture<Void> hereAndOn(List<String> nodes, Layout.Fence entry, int database, long millis) {
         return CompletableFuture.allOf(
-                locally(routes, entry.group(), entry.index(), millis),
-                on(context.otherNodes(), entry, database, millis));
+                locally(routes, entry.group(), entry.index(), millis), on(nodes, entry, database, millis));
     }
 
     private CompletableFuture<Void> on(List<String> nodes, Layout.Fence entry, int database, long timeoutMillis) {

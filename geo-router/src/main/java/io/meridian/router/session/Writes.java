@@ -146,14 +146,15 @@ public final class Writes implements BatchClient {
                 return;
             }
             Layout.Fence entry = new Layout.Fence(route.name(), writtenIncarnation, writtenIndex, epoch);
-            long waitMillis = waits.effectiveTimeoutMillis(
-                    Math.min(FailoverSafety.WAIT_MAX.toMillis(), context.requestTimeoutMillis()));
+            long leftMillis = waits.effectiveTimeoutMillis(context.requestTimeoutMillis());
+            long waitMillis = Math.min(FailoverSafety.WAIT_MAX.toMillis(), leftMillis);
             order.deferred();
             CompletableFuture<Optional<String>> copies = changesUsers
                     ? UserCopies.start(reader, database, route, writtenIndex)
                     : CompletableFuture.completedFuture(Optional.empty());
-            CompletableFuture<Void> neighbours =
-                    changesUsers ? reader.catchUp().inRegion(entry, database) : CompletableFuture.completedFuture(null);
+            CompletableFuture<Void> neighbours = changesUsers
+                    ? reader.catchUp().inRegion(entry, database, leftMillis)
+                    : CompletableFuture.completedFuture(null);
             new RevocationWait(loop, waits, FailoverSafety.of(reader, entry, layout), copies, neighbours, unsafe -> {
                         order.deferredEnded();
                         sink.reply(unsafe.map(error -> unconfirmed.apply(reply, error))

@@ -170,6 +170,8 @@ class LocalVisibilityTest extends RemoteLeaderFixture {
 
     private void revoke(String lines, Reply answer) {
         changeElsewhere(lines, answer);
+        // The reply waits for the region's nodes, of which this is one, for half of the timeout at most.
+        replica.timeOutWaits(TIMEOUT_MILLIS / 2);
         await(() -> !replies.isEmpty());
         assertThat(replies).containsExactly(answer.toString());
     }

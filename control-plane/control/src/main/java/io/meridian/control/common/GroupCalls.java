@@ -219,10 +219,12 @@ public final class GroupCalls {
         }
     }
 
-    /** Waits until all reachable nodes have an entry that has changed a database. */
-    public void awaitEverywhere(Layout.Fence entry, int database) {
-        CountDownLatch ended = new CountDownLatch(1);
-        var _ = reader.catchUp().everywhere(entry, database).thenRun(ended::countDown);
+    /** Waits until all reachable nodes have the entries that have changed a database. */
+    public void awaitEverywhere(List<Layout.Fence> entries, int database) {
+        CountDownLatch ended = new CountDownLatch(entries.size());
+        for (Layout.Fence entry : entries) {
+            var _ = reader.catchUp().everywhere(entry, database).thenRun(ended::countDown);
+        }
         try {
             ended.await();
         } catch (InterruptedException _) {

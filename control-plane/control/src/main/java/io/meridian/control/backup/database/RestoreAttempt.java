@@ -449,9 +449,7 @@ final class RestoreAttempt {
         boolean isComplete = restored == locks.size();
         if (isComplete) {
             // The owner may learn of the outcome in any region, and then read there.
-            layout.groups()
-                    .forEach(group -> context.groups()
-                            .awaitEverywhere(callsTo(group).readStatus().entry(), database));
+            context.groups().awaitEverywhere(lastEntries(), database);
         }
         String reason = restored == 0
                 ? error
@@ -461,6 +459,19 @@ final class RestoreAttempt {
                 .getBackupBuilder()
                 .clearParts()
                 .clearLayout());
+    }
+
+    /** The last entry of each group that answers. One that has lost its leader has still completed the restore. */
+    private List<Layout.Fence> lastEntries() {
+        List<Layout.Fence> entries = new ArrayList<>();
+        for (String group : layout.groups()) {
+            try {
+                entries.add(callsTo(group).readStatus().entry());
+            } catch (ControlException unanswered) {
+                LOG.debug("the restore of database #{} does not wait for group {}", database, group, unanswered);
+            }
+        }
+        return entries;
     }
 
     private void update(Consumer<RestoreRecord.Builder> change) {
