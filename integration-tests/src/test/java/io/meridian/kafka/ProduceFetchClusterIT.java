@@ -10,6 +10,7 @@ import io.meridian.cluster.ClusterPlan;
 import io.meridian.cluster.LocalCluster;
 import io.meridian.engine.topic.RaiseEpoch;
 import io.meridian.kafka.fetch.OffsetLookup;
+import io.meridian.testkit.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,9 +26,12 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -86,6 +90,28 @@ class ProduceFetchClusterIT {
             assertThat(remote.listOffsets(OffsetLookup.EARLIEST, 0, 2))
                     .extracting(found -> Errors.forCode(found.errorCode()))
                     .containsExactly(Errors.NONE, Errors.NOT_LEADER_OR_FOLLOWER);
+        }
+    }
+
+    /** The producer would bump its epoch, and resend the first batch with a sequence that hides the duplicate. */
+    @Test
+    void aBatchBehindOneWithAnUnknownOutcomeGetsNoFinalError() throws Exception {
+        try (LocalCluster cluster = start(new ClusterPlan(List.of("ap", "eu"), 1, 0, "timeouts: {request: 3s}\n"));
+                RawKafka far = KafkaClients.of(cluster, "eu-1").raw()) {
+            RawPartition partition = RawPartition.create(far, Map.of());
+            MemoryRecords invalid = batchAt(2);
+            invalid.batches().iterator().next().setMaxTimestamp(TimestampType.LOG_APPEND_TIME, 2);
+            cluster.cut("ap", "eu");
+
+            RequestHeader first = far.send(partition.produceRequest(batchAt(1)), 11);
+            RequestHeader second = far.send(partition.produceRequest(invalid), 11);
+
+            assertThat(Errors.forCode(partition.produced(first).errorCode()).exception())
+                    .isInstanceOf(RetriableException.class);
+            assertThat(Errors.forCode(partition.produced(second).errorCode())).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+            Await.until(
+                    "the resent batch gets its own error",
+                    () -> partition.produce(invalid).errorCode() == Errors.INVALID_TIMESTAMP.code());
         }
     }
 

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.ApiException;
@@ -53,9 +54,12 @@ public final class ProduceApi {
             Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 
     private static final ApiError EARLIER_BATCH_FAILED =
-            new ApiError(Errors.NOT_ENOUGH_REPLICAS, "an earlier batch for this partition has failed; resend it first");
+            new ApiError(Errors.NOT_ENOUGH_REPLICAS, "an earlier batch has failed; resend it first");
 
-    private final ProduceOrder order = new ProduceOrder(CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
+    private static final Executor AFTER_RETRY_DELAY = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
+
+    private final ProduceOrder order = new ProduceOrder(AFTER_RETRY_DELAY);
+    private final UnknownOutcomes unknownOutcomes = new UnknownOutcomes(AFTER_RETRY_DELAY);
     private final FirstBatches firstBatches = new FirstBatches();
     private final DatabasePermits permits = new DatabasePermits(DECOMPRESSIONS_MAX);
 
@@ -87,8 +91,15 @@ public final class ProduceApi {
                         .mapToInt(topic -> topic.partitionData().size())
                         .sum());
         ProduceResponseData response = new ProduceResponseData();
+        String connection = call.context().connectionId();
+        CompletableFuture<Boolean> followsUnknown = unknownOutcomes.isAnyOf(connection);
         List<Accepted> accepted = check(call, request, response);
-        return append(call.session(), request.transactionalId(), accepted).thenApply(_ -> {
+        CompletableFuture<Boolean> isUnknown = append(call.session(), request.transactionalId(), accepted);
+        unknownOutcomes.add(connection, isUnknown);
+        return isUnknown.thenCombine(followsUnknown, (_, mustRetry) -> {
+            if (mustRetry) {
+                postponeFinalErrors(response);
+            }
             if (call.version() >= VERSION_WITH_ABORTABLE) {
                 accepted.forEach(ProduceApi::reportAbortable);
             }
@@ -168,20 +179,22 @@ public final class ProduceApi {
         return rights.mayProduce(topic) ? Errors.NONE : Errors.TOPIC_AUTHORIZATION_FAILED;
     }
 
-    private CompletableFuture<Void> append(
+    /** Completes with whether the producer will resend the batches, which may have been appended. */
+    private CompletableFuture<Boolean> append(
             TopicSession session, @Nullable String transactionalId, List<Accepted> accepted) {
         if (accepted.isEmpty()) {
-            return CompletableFuture.completedFuture(null);
+            return CompletableFuture.completedFuture(false);
         }
         Append append = new Append(
                 accepted.stream().map(Accepted::batch).toList(), Objects.requireNonNullElse(transactionalId, ""));
-        CompletableFuture<Void> reported = session.submit(append).handle((results, failure) -> {
+        CompletableFuture<Boolean> reported = session.submit(append).handle((results, failure) -> {
             if (failure == null) {
                 report(accepted, results);
-            } else {
-                report(accepted, KafkaErrors.of(failure));
+                return false;
             }
-            return null;
+            ApiError error = KafkaErrors.of(failure);
+            report(accepted, error);
+            return error.error().exception() instanceof RetriableException;
         });
         accepted.forEach(each -> firstBatches.submitted(each.position, reported));
         return reported;
@@ -215,6 +228,15 @@ public final class ProduceApi {
             }
             firstBatches.failed(each.position);
         }
+    }
+
+    /** The producer gets the real error when it resends the batch; see {@link UnknownOutcomes}. */
+    private static void postponeFinalErrors(ProduceResponseData response) {
+        response.responses().stream()
+                .flatMap(topic -> topic.partitionResponses().stream())
+                .filter(partition -> partition.errorCode() != Errors.NONE.code()
+                        && !(Errors.forCode(partition.errorCode()).exception() instanceof RetriableException))
+                .forEach(partition -> fail(partition, EARLIER_BATCH_FAILED));
     }
 
     /** Newer versions have a code of their own for a batch whose partition is not in the transaction. */
