@@ -26,12 +26,14 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -93,17 +95,22 @@ class ProduceFetchClusterIT {
         }
     }
 
+    private static MemoryRecords idempotent(int sequence) {
+        return MemoryRecords.withIdempotentRecords(
+                Compression.NONE, 7, (short) 0, sequence, new SimpleRecord(1, new byte[1]));
+    }
+
     /** The producer would bump its epoch, and resend the first batch with a sequence that hides the duplicate. */
     @Test
     void aBatchBehindOneWithAnUnknownOutcomeGetsNoFinalError() throws Exception {
         try (LocalCluster cluster = start(new ClusterPlan(List.of("ap", "eu"), 1, 0, "timeouts: {request: 3s}\n"));
                 RawKafka far = KafkaClients.of(cluster, "eu-1").raw()) {
             RawPartition partition = RawPartition.create(far, Map.of());
-            MemoryRecords invalid = batchAt(2);
+            MemoryRecords invalid = idempotent(1);
             invalid.batches().iterator().next().setMaxTimestamp(TimestampType.LOG_APPEND_TIME, 2);
             cluster.cut("ap", "eu");
 
-            RequestHeader first = far.send(partition.produceRequest(batchAt(1)), 11);
+            RequestHeader first = far.send(partition.produceRequest(idempotent(0)), 11);
             RequestHeader second = far.send(partition.produceRequest(invalid), 11);
 
             assertThat(Errors.forCode(partition.produced(first).errorCode()).exception())

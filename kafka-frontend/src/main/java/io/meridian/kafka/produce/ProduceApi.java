@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.ApiException;
@@ -54,13 +53,11 @@ public final class ProduceApi {
             Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 
     private static final ApiError EARLIER_BATCH_FAILED =
-            new ApiError(Errors.NOT_ENOUGH_REPLICAS, "an earlier batch has failed; resend it first");
+            new ApiError(Errors.NOT_ENOUGH_REPLICAS, "an earlier batch for this partition has failed; resend it first");
 
-    private static final Executor AFTER_RETRY_DELAY = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
-
-    private final ProduceOrder order = new ProduceOrder(AFTER_RETRY_DELAY);
-    private final UnknownOutcomes unknownOutcomes = new UnknownOutcomes(AFTER_RETRY_DELAY);
+    private final ProduceOrder order = new ProduceOrder(CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
     private final FirstBatches firstBatches = new FirstBatches();
+    private final UnknownOutcomes unknownOutcomes = new UnknownOutcomes();
     private final DatabasePermits permits = new DatabasePermits(DECOMPRESSIONS_MAX);
 
     /** A batch that has passed the checks, and the place of its outcome in the response. */
@@ -69,6 +66,9 @@ public final class ProduceApi {
             ProduceOrder.AdmittedBatch admitted,
             Position position,
             PartitionProduceResponse response) {}
+
+    /** A batch of an idempotent producer, whether accepted or not. */
+    private record Sequenced(Position position, PartitionProduceResponse response) {}
 
     private ProduceApi() {}
 
@@ -91,28 +91,29 @@ public final class ProduceApi {
                         .mapToInt(topic -> topic.partitionData().size())
                         .sum());
         ProduceResponseData response = new ProduceResponseData();
-        String connection = call.context().connectionId();
-        CompletableFuture<Boolean> followsUnknown = unknownOutcomes.isAnyOf(connection);
-        List<Accepted> accepted = check(call, request, response);
-        CompletableFuture<Boolean> isUnknown = append(call.session(), request.transactionalId(), accepted);
-        unknownOutcomes.add(connection, isUnknown);
-        return isUnknown.thenCombine(followsUnknown, (_, mustRetry) -> {
-            if (mustRetry) {
-                postponeFinalErrors(response);
-            }
-            if (call.version() >= VERSION_WITH_ABORTABLE) {
-                accepted.forEach(ProduceApi::reportAbortable);
-            }
-            // Without a response, only a closed connection makes the producer refresh its metadata.
-            if (request.acks() == 0 && hasError(response)) {
-                call.disconnect();
-            }
-            return response;
-        });
+        List<Sequenced> sequenced = new ArrayList<>();
+        List<Accepted> accepted = check(call, request, response, sequenced);
+        CompletableFuture<Void> reported = append(call.session(), request.transactionalId(), accepted);
+        return postponeFinalErrors(call.context().connectionId(), sequenced, reported)
+                .thenApply(_ -> {
+                    if (call.version() >= VERSION_WITH_ABORTABLE) {
+                        accepted.forEach(ProduceApi::reportAbortable);
+                    }
+                    // Without a response, only a closed connection makes the producer refresh its metadata.
+                    if (request.acks() == 0 && hasError(response)) {
+                        call.disconnect();
+                    }
+                    return response;
+                });
     }
 
-    /** Adds all partitions to the response, and sets the errors of those that are refused here. */
-    private List<Accepted> check(KafkaCall call, ProduceRequestData request, ProduceResponseData response) {
+    /**
+     * Adds all partitions to the response, and sets the errors of those that are refused here.
+     *
+     * @param sequenced receives the batches of idempotent producers
+     */
+    private List<Accepted> check(
+            KafkaCall call, ProduceRequestData request, ProduceResponseData response, List<Sequenced> sequenced) {
         TopicRights rights = call.session().rights();
         int database = call.session().access().databaseId();
         BatchChecker checker = new BatchChecker(call.version() >= VERSION_WITH_ZSTD);
@@ -127,12 +128,18 @@ public final class ProduceApi {
                         .setBaseOffset(-1)
                         .setErrorCode(refusal.code());
                 outcomes.partitionResponses().add(outcome);
-                if (refusal != Errors.NONE) {
-                    continue;
-                }
                 Bytes bytes = partition.records() instanceof MemoryRecords records
                         ? Batches.bytesOf(records.buffer())
                         : Bytes.EMPTY;
+                Optional<Position> declared =
+                        headerOf(bytes).map(header -> Position.of(database, topic.name(), partition.index(), header));
+                declared.filter(position -> position.key().producerId() != BatchHeader.NO_PRODUCER)
+                        // An invalid name can be long, and would be kept.
+                        .filter(_ -> Topic.isValidName(topic.name()))
+                        .ifPresent(position -> sequenced.add(new Sequenced(position, outcome)));
+                if (refusal != Errors.NONE) {
+                    continue;
+                }
                 try {
                     Supplier<Append.Batch> check = () -> checker.check(topic.name(), partition.index(), bytes);
                     Append.Batch batch = Batches.isCompressed(bytes) ? permits.run(database, check) : check.get();
@@ -140,7 +147,7 @@ public final class ProduceApi {
                         throw Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception(
                                 "a transactional batch needs a transactional id");
                     }
-                    Position position = Position.of(database, topic.name(), partition.index(), BatchHeader.of(bytes));
+                    Position position = declared.orElseThrow();
                     Optional.of(position)
                             .filter(firstBatches::admit)
                             .flatMap(_ -> order.admit(call.context().connectionId(), batch))
@@ -149,18 +156,16 @@ public final class ProduceApi {
                                     () -> fail(outcome, EARLIER_BATCH_FAILED));
                 } catch (ApiException invalid) {
                     fail(outcome, KafkaErrors.of(invalid));
-                    headerOf(bytes)
-                            .map(header -> Position.of(database, topic.name(), partition.index(), header))
-                            .ifPresent(firstBatches::failed);
+                    declared.ifPresent(firstBatches::failed);
                 }
             }
         }
         return accepted;
     }
 
-    private static Optional<BatchHeader> headerOf(Bytes invalidBatch) {
+    private static Optional<BatchHeader> headerOf(Bytes unchecked) {
         try {
-            return Optional.of(BatchHeader.of(invalidBatch));
+            return Optional.of(BatchHeader.of(unchecked));
         } catch (CorruptBytesException _) {
             return Optional.empty();
         }
@@ -179,22 +184,20 @@ public final class ProduceApi {
         return rights.mayProduce(topic) ? Errors.NONE : Errors.TOPIC_AUTHORIZATION_FAILED;
     }
 
-    /** Completes with whether the producer will resend the batches, which may have been appended. */
-    private CompletableFuture<Boolean> append(
+    private CompletableFuture<Void> append(
             TopicSession session, @Nullable String transactionalId, List<Accepted> accepted) {
         if (accepted.isEmpty()) {
-            return CompletableFuture.completedFuture(false);
+            return CompletableFuture.completedFuture(null);
         }
         Append append = new Append(
                 accepted.stream().map(Accepted::batch).toList(), Objects.requireNonNullElse(transactionalId, ""));
-        CompletableFuture<Boolean> reported = session.submit(append).handle((results, failure) -> {
+        CompletableFuture<Void> reported = session.submit(append).handle((results, failure) -> {
             if (failure == null) {
                 report(accepted, results);
-                return false;
+            } else {
+                report(accepted, KafkaErrors.of(failure));
             }
-            ApiError error = KafkaErrors.of(failure);
-            report(accepted, error);
-            return error.error().exception() instanceof RetriableException;
+            return null;
         });
         accepted.forEach(each -> firstBatches.submitted(each.position, reported));
         return reported;
@@ -231,12 +234,20 @@ public final class ProduceApi {
     }
 
     /** The producer gets the real error when it resends the batch; see {@link UnknownOutcomes}. */
-    private static void postponeFinalErrors(ProduceResponseData response) {
-        response.responses().stream()
-                .flatMap(topic -> topic.partitionResponses().stream())
-                .filter(partition -> partition.errorCode() != Errors.NONE.code()
-                        && !(Errors.forCode(partition.errorCode()).exception() instanceof RetriableException))
-                .forEach(partition -> fail(partition, EARLIER_BATCH_FAILED));
+    private CompletableFuture<Void> postponeFinalErrors(
+            String connection, List<Sequenced> batches, CompletableFuture<Void> reported) {
+        List<CompletableFuture<Void>> steps = new ArrayList<>(List.of(reported));
+        for (Sequenced batch : batches) {
+            CompletableFuture<Boolean> isResent = reported.handle(
+                    (_, _) -> Errors.forCode(batch.response.errorCode()).exception() instanceof RetriableException);
+            steps.add(isResent.thenAcceptBoth(
+                    unknownOutcomes.add(connection, batch.position, isResent), (isRetriable, followsResent) -> {
+                        if (followsResent && !isRetriable && batch.response.errorCode() != Errors.NONE.code()) {
+                            fail(batch.response, EARLIER_BATCH_FAILED);
+                        }
+                    }));
+        }
+        return CompletableFuture.allOf(steps.toArray(CompletableFuture[]::new));
     }
 
     /** Newer versions have a code of their own for a batch whose partition is not in the transaction. */

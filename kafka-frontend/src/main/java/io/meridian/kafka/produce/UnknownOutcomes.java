@@ -1,60 +1,63 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.kafka.produce;
 
-import java.util.List;
-import java.util.Map;
+import io.meridian.engine.topic.model.Producer;
+import io.meridian.kafka.produce.FirstBatches.Position;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.stream.Stream;
 
 /**
- * Tracks the requests of each connection that may have been appended without their producer learning of it.
+ * Tracks the batches that an idempotent producer will resend, and that its partition may already have. Thread-safe.
  *
- * <p>After a final error, an idempotent producer bumps its epoch and renumbers the batches that it still has to resend.
- * A partition would store those twice if it already has them. So no request that was sent behind such a batch may get a
- * final error. Thread-safe.
+ * <p>After a final error, the producer bumps its epoch and renumbers such batches, which would then be stored twice. So
+ * the batches that it may have sent before it learned of the failure get no final error. They are counted, because on a
+ * slow link they arrive at any time.
  */
 final class UnknownOutcomes {
-    private final Executor afterRetryDelay;
-    // By connection: the requests in flight, and those whose producer may not have read their failure yet.
-    private final Map<String, List<CompletableFuture<Boolean>>> requests = new ConcurrentHashMap<>();
+    private static final int FOLLOWERS_MAX = Producer.RECENT_MAX - 1;
 
-    /** @param afterRetryDelay runs a task once a client has had the time to learn of a failure */
-    UnknownOutcomes(Executor afterRetryDelay) {
-        this.afterRetryDelay = afterRetryDelay;
-    }
+    /** A producer that goes away leaves its failures behind, so the oldest are evicted. */
+    private static final int SENDERS_MAX = 4_096;
 
-    /** Completes with whether one of the connection's requests so far has an unknown outcome. */
-    CompletableFuture<Boolean> isAnyOf(String connection) {
-        CompletableFuture<Boolean> isAny = CompletableFuture.completedFuture(false);
-        for (CompletableFuture<Boolean> isUnknown : requests.getOrDefault(connection, List.of())) {
-            isAny = isAny.thenCombine(isUnknown, Boolean::logicalOr);
-        }
-        return isAny;
-    }
+    /** The last batches of each sender, while one is in flight or has failed. Guarded by this. */
+    private final SequencedMap<Sender, Deque<Sent>> recent = new LinkedHashMap<>();
 
-    void add(String connection, CompletableFuture<Boolean> isUnknown) {
-        requests.merge(
-                connection,
-                List.of(isUnknown),
-                (earlier, added) ->
-                        Stream.concat(earlier.stream(), added.stream()).toList());
-        var _ = isUnknown.whenComplete((outcome, _) -> {
-            if (Boolean.TRUE.equals(outcome)) {
-                afterRetryDelay.execute(() -> remove(connection, isUnknown));
-            } else {
-                remove(connection, isUnknown);
+    private record Sender(String connection, FirstBatches.Key key) {}
+
+    private record Sent(Position position, CompletableFuture<Boolean> isResent) {}
+
+    /**
+     * Adds a batch, in the order of its connection.
+     *
+     * @param isResent completes with whether it has got a retriable error
+     * @return completes with whether it follows another batch that will be resent
+     */
+    synchronized CompletableFuture<Boolean> add(
+            String connection, Position position, CompletableFuture<Boolean> isResent) {
+        Sender sender = new Sender(connection, position.key());
+        Deque<Sent> batches = recent.computeIfAbsent(sender, _ -> new ArrayDeque<>());
+        CompletableFuture<Boolean> follows = CompletableFuture.completedFuture(false);
+        for (Sent earlier : batches) {
+            if (!earlier.position.equals(position)) {
+                follows = follows.thenCombine(earlier.isResent, Boolean::logicalOr);
             }
-        });
+        }
+        batches.addLast(new Sent(position, isResent));
+        if (batches.size() > FOLLOWERS_MAX) {
+            batches.removeFirst();
+        }
+        if (recent.size() > SENDERS_MAX) {
+            var _ = recent.pollFirstEntry();
+        }
+        var _ = isResent.thenRun(() -> removeIfSettled(sender));
+        return follows;
     }
 
-    @SuppressWarnings("ReferenceEquality")
-    private void remove(String connection, CompletableFuture<Boolean> request) {
-        requests.computeIfPresent(connection, (_, all) -> {
-            List<CompletableFuture<Boolean>> left =
-                    all.stream().filter(other -> other != request).toList();
-            return left.isEmpty() ? null : left;
-        });
+    private synchronized void removeIfSettled(Sender sender) {
+        recent.computeIfPresent(
+                sender, (_, batches) -> batches.stream().anyMatch(sent -> sent.isResent.getNow(true)) ? batches : null);
     }
 }
