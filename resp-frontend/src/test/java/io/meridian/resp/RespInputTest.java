@@ -4,7 +4,6 @@ package io.meridian.resp;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meridian.engine.Args;
 import io.meridian.engine.budget.NodeBudget;
 import io.meridian.router.common.RequestBudget;
 import io.meridian.time.NodeClock;
@@ -69,12 +68,11 @@ class RespInputTest {
     @Test
     void aLongArgumentListIsFreedEvenIfAShortCommandFollowsInTheSameRead() {
         int count = 100_000;
-        Args first = input.args();
 
         feedInReads("*" + count + "\r\n" + "$1\r\nv\r\n".repeat(count) + "SET k v\r\n");
 
         assertThat(valueLengths).containsExactly(1, 1);
-        assertThat(input.args()).isNotSameAs(first);
+        assertThat(input.args().capacity()).isLessThan(count);
     }
 
     private void feedInReads(String text) {
