@@ -4,6 +4,7 @@ package io.meridian.kafka;
 import static io.meridian.kafka.RawPartition.batchAt;
 import static io.meridian.kafka.RawPartition.offsetsOf;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.meridian.cluster.Client;
 import io.meridian.cluster.ClusterPlan;
@@ -169,6 +170,33 @@ class ProduceFetchClusterIT {
                             .toList())
                     .startsWith(Collections.nCopies(15, Errors.NONE).toArray(Errors[]::new))
                     .endsWith(Errors.POLICY_VIOLATION);
+        }
+    }
+
+    /** A final error would make the producer report them as failed, and renumber the batches behind them. */
+    @Test
+    void theDailyQuotaRefusesNoResentBatchThatIsStored() throws Exception {
+        try (LocalCluster cluster = startWithQuota("commands-per-day: 20");
+                RawKafka raw = KafkaClients.of(cluster, "us-1").raw()) {
+            RawPartition partition = RawPartition.create(raw, Map.of("retention.ms", "-1"));
+            int stored = (int) IntStream.range(0, 30)
+                    .takeWhile(
+                            sequence -> partition.produce(idempotent(sequence)).errorCode() == 0)
+                    .count();
+            assertThat(stored).isBetween(3, 20);
+
+            List<RequestHeader> resent = IntStream.range(stored - 3, stored + 2)
+                    .mapToObj(sequence -> raw.send(partition.produceRequest(idempotent(sequence)), 11))
+                    .toList();
+
+            assertThat(resent.stream().map(partition::produced).toList())
+                    .extracting(outcome -> Errors.forCode(outcome.errorCode()), outcome -> outcome.baseOffset())
+                    .containsExactly(
+                            tuple(Errors.NONE, stored - 3L),
+                            tuple(Errors.NONE, stored - 2L),
+                            tuple(Errors.NONE, stored - 1L),
+                            tuple(Errors.POLICY_VIOLATION, -1L),
+                            tuple(Errors.POLICY_VIOLATION, -1L));
         }
     }
 

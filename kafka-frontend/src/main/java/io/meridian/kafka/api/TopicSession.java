@@ -39,6 +39,9 @@ public interface TopicSession {
     /** Starts a write. A session's writes are applied in order. The future may complete on an event loop. */
     <R> CompletableFuture<R> submit(TopicOperation<R> write);
 
+    /** Starts a linearizable read. Any thread may call it, and the future may complete on an event loop. */
+    <R> CompletableFuture<R> submitLinearizable(TopicOperation.Poll<R> query);
+
     /** Runs a write, and waits for its result. */
     <R> R write(TopicOperation<R> write);
 

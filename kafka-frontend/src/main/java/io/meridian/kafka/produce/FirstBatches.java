@@ -43,8 +43,12 @@ final class FirstBatches {
                     header.baseSequence());
         }
 
+        boolean isIdempotent() {
+            return key.producerId != BatchHeader.NO_PRODUCER;
+        }
+
         boolean isFirst() {
-            return key.producerId != BatchHeader.NO_PRODUCER && sequence == 0;
+            return isIdempotent() && sequence == 0;
         }
     }
 

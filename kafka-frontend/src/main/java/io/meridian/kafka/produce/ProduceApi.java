@@ -5,6 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.topic.Append;
+import io.meridian.engine.topic.FindStoredBatches;
 import io.meridian.engine.topic.model.Topic;
 import io.meridian.engine.topic.model.TopicError;
 import io.meridian.kafka.api.DatabasePermits;
@@ -133,7 +134,7 @@ public final class ProduceApi {
                         : Bytes.EMPTY;
                 Optional<Position> declared =
                         headerOf(bytes).map(header -> Position.of(database, topic.name(), partition.index(), header));
-                declared.filter(position -> position.key().producerId() != BatchHeader.NO_PRODUCER)
+                declared.filter(Position::isIdempotent)
                         // An invalid name can be long, and would be kept.
                         .filter(_ -> Topic.isValidName(topic.name()))
                         .ifPresent(position -> sequenced.add(new Sequenced(position, outcome)));
@@ -191,46 +192,69 @@ public final class ProduceApi {
         }
         Append append = new Append(
                 accepted.stream().map(Accepted::batch).toList(), Objects.requireNonNullElse(transactionalId, ""));
-        CompletableFuture<Void> reported = session.submit(append).handle((results, failure) -> {
-            if (failure == null) {
-                report(accepted, results);
-            } else {
-                report(accepted, KafkaErrors.of(failure));
-            }
-            return null;
-        });
+        CompletableFuture<Void> reported = session.submit(append)
+                .thenAccept(results -> report(accepted, results))
+                .exceptionallyCompose(failure -> reportFailure(session, accepted, KafkaErrors.of(failure)));
         accepted.forEach(each -> firstBatches.submitted(each.position, reported));
         return reported;
     }
 
+    /**
+     * A quota refuses a request before a partition can recognize its duplicates. A resent batch that is already stored
+     * must still be reported as stored, so the partitions are asked before a final error is given.
+     */
+    private CompletableFuture<Void> reportFailure(TopicSession session, List<Accepted> accepted, ApiError error) {
+        if (isRetriable(error.error()) || accepted.stream().noneMatch(each -> each.position.isIdempotent())) {
+            accepted.forEach(each -> report(each, error));
+            return CompletableFuture.completedFuture(null);
+        }
+        FindStoredBatches query = new FindStoredBatches(accepted.stream()
+                .map(each -> FindStoredBatches.Wanted.of(each.batch))
+                .toList());
+        return session.submitLinearizable(query).handle((stored, failure) -> {
+            for (int i = 0; i < accepted.size(); i++) {
+                Accepted each = accepted.get(i);
+                if (failure == null) {
+                    stored.get(i).ifPresentOrElse(result -> report(each, result), () -> report(each, error));
+                } else {
+                    report(each, KafkaErrors.of(failure));
+                }
+            }
+            return null;
+        });
+    }
+
     private void report(List<Accepted> accepted, List<Append.Result> results) {
         for (int i = 0; i < results.size(); i++) {
-            Accepted each = accepted.get(i);
-            Append.Result result = results.get(i);
-            each.response
-                    .setBaseOffset(result.baseOffset())
-                    .setLogAppendTimeMs(result.appendMillis())
-                    .setLogStartOffset(result.startOffset());
-            result.refusal().ifPresent(refusal -> {
-                fail(each.response, KafkaErrors.of(refusal));
-                // A partition that reports a wrong sequence or epoch knows the producer, and keeps its order.
-                if (refusal.error() != TopicError.OUT_OF_ORDER_SEQUENCE_NUMBER
-                        && refusal.error() != TopicError.INVALID_PRODUCER_EPOCH) {
-                    firstBatches.failed(each.position);
-                }
-            });
+            report(accepted.get(i), results.get(i));
         }
     }
 
-    private void report(List<Accepted> accepted, ApiError error) {
-        boolean isRetriable = error.error().exception() instanceof RetriableException;
-        for (Accepted each : accepted) {
-            fail(each.response, error);
-            if (isRetriable) {
-                order.failedTemporarily(each.admitted);
+    private void report(Accepted each, Append.Result result) {
+        each.response
+                .setBaseOffset(result.baseOffset())
+                .setLogAppendTimeMs(result.appendMillis())
+                .setLogStartOffset(result.startOffset());
+        result.refusal().ifPresent(refusal -> {
+            fail(each.response, KafkaErrors.of(refusal));
+            // A partition that reports a wrong sequence or epoch knows the producer, and keeps its order.
+            if (refusal.error() != TopicError.OUT_OF_ORDER_SEQUENCE_NUMBER
+                    && refusal.error() != TopicError.INVALID_PRODUCER_EPOCH) {
+                firstBatches.failed(each.position);
             }
-            firstBatches.failed(each.position);
+        });
+    }
+
+    private void report(Accepted each, ApiError error) {
+        fail(each.response, error);
+        if (isRetriable(error.error())) {
+            order.failedTemporarily(each.admitted);
         }
+        firstBatches.failed(each.position);
+    }
+
+    private static boolean isRetriable(Errors error) {
+        return error.exception() instanceof RetriableException;
     }
 
     /** The producer gets the real error when it resends the batch; see {@link UnknownOutcomes}. */
@@ -238,8 +262,8 @@ public final class ProduceApi {
             String connection, List<Sequenced> batches, CompletableFuture<Void> reported) {
         List<CompletableFuture<Void>> steps = new ArrayList<>(List.of(reported));
         for (Sequenced batch : batches) {
-            CompletableFuture<Boolean> isResent = reported.handle(
-                    (_, _) -> Errors.forCode(batch.response.errorCode()).exception() instanceof RetriableException);
+            CompletableFuture<Boolean> isResent =
+                    reported.handle((_, _) -> isRetriable(Errors.forCode(batch.response.errorCode())));
             steps.add(isResent.thenAcceptBoth(
                     unknownOutcomes.add(connection, batch.position, isResent), (isRetriable, followsResent) -> {
                         if (followsResent && !isRetriable && batch.response.errorCode() != Errors.NONE.code()) {

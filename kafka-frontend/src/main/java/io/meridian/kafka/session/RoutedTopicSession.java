@@ -109,6 +109,12 @@ public final class RoutedTopicSession implements TopicSession {
     }
 
     @Override
+    public <R> CompletableFuture<R> submitLinearizable(TopicOperation.Poll<R> query) {
+        return execute(TopicCommands.lineOf(query, policy().limits()), Consistency.LINEARIZABLE)
+                .thenApply(reply -> TopicCommands.resultOf(query, reply));
+    }
+
+    @Override
     public <R> R write(TopicOperation<R> write) {
         return runCounted(write, Consistency.SESSION);
     }

@@ -4,6 +4,7 @@ package io.meridian.kafka.wire;
 import io.meridian.engine.Args;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
+import io.meridian.engine.family.topic.TopicCommands;
 import io.meridian.kafka.session.CommandChannel;
 import io.meridian.metadata.Consistency;
 import io.meridian.router.LoopContext;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,8 +134,8 @@ final class SessionChannel implements CommandChannel {
                     return;
                 }
                 if (next.refusal != null) {
-                    // The commands that were queued behind a refused one must not overtake it.
-                    failWaiting(next.refusal);
+                    // Commands that were queued behind a refused one must not overtake it. A poll changes nothing.
+                    failWaiting(next.refusal, offer -> !TopicCommands.isUnmetered(offer.line));
                 }
             }
         } finally {
@@ -173,13 +175,13 @@ final class SessionChannel implements CommandChannel {
     /** Fails all commands, because a closed session answers no read. */
     void close() {
         isClosed = true;
-        failWaiting(NOT_RUN);
+        failWaiting(NOT_RUN, _ -> true);
         List.copyOf(unanswered).forEach(offer -> offer.reply(UNANSWERED));
     }
 
-    private void failWaiting(Reply.Failure failure) {
-        for (Offer next = waiting.poll(); next != null; next = waiting.poll()) {
-            next.sink.reply(failure);
-        }
+    private void failWaiting(Reply.Failure failure, Predicate<Offer> isAffected) {
+        List<Offer> failed = waiting.stream().filter(isAffected).toList();
+        waiting.removeIf(isAffected);
+        failed.forEach(offer -> offer.sink.reply(failure));
     }
 }

@@ -122,7 +122,7 @@ public record Append(List<Batch> batches, String transactionalId)
         }
     }
 
-    private static Result resultOf(PartitionLog log, long baseOffset, long maxTimestamp) {
+    static Result resultOf(PartitionLog log, long baseOffset, long maxTimestamp) {
         boolean isAppendTime = log.topic().config().timestamps().isAppendTime();
         return new Result(
                 Optional.empty(),

@@ -77,7 +77,7 @@ public final class Producers {
 
     /** Checks a batch's epoch and sequence. Returns the stored batch if it is a duplicate. */
     Optional<Producer.Batch> check(PartitionLog log, BatchHeader batch) {
-        Producer known = tables.find(TopicTables.PRODUCERS, keyOf(log, batch)).orElse(null);
+        Producer known = find(log, batch.producerId()).orElse(null);
         if (known == null) {
             state.requireHeadroom();
             if (batch.baseSequence() != 0 && isFirstOfSequence(log, batch)) {
@@ -90,15 +90,22 @@ public final class Producers {
                     + batch.producerId() + " is older than " + known.epoch());
         }
         List<Producer.Batch> recent = recentOf(known, batch);
-        Optional<Producer.Batch> duplicate = recent.stream()
-                .filter(each ->
-                        each.firstSequence() == batch.baseSequence() && each.lastSequence() == batch.lastSequence())
-                .findFirst();
+        Optional<Producer.Batch> duplicate = findIn(recent, batch.baseSequence(), batch.lastSequence());
         int expected = recent.isEmpty() ? 0 : (recent.getLast().lastSequence() + 1) & Integer.MAX_VALUE;
         if (duplicate.isEmpty() && batch.baseSequence() != expected) {
             throw outOfOrder(batch, expected);
         }
         return duplicate;
+    }
+
+    Optional<Producer> find(PartitionLog log, long producerId) {
+        return tables.find(TopicTables.PRODUCERS, log.key().then(producerId));
+    }
+
+    static Optional<Producer.Batch> findIn(List<Producer.Batch> recent, int firstSequence, int lastSequence) {
+        return recent.stream()
+                .filter(each -> each.firstSequence() == firstSequence && each.lastSequence() == lastSequence)
+                .findFirst();
     }
 
     private boolean isFirstOfSequence(PartitionLog log, BatchHeader batch) {

@@ -87,6 +87,10 @@ public record OperationCommands(String subject) {
         return Args.of(List.of(Bytes.of("MERIDIAN"), Bytes.of(subject + "-" + Kind.COUNT)));
     }
 
+    public boolean hasKind(Args line, Kind kind) {
+        return line.count() > 1 && line.bytesAt(1).isWord(subject + "-" + kind);
+    }
+
     private String nameOf(Kind kind) {
         return "MERIDIAN|" + subject + "-" + kind;
     }

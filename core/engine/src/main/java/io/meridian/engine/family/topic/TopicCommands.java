@@ -57,6 +57,11 @@ public final class TopicCommands {
         return COMMANDS.lineOf(Kind.POLL, query, LIMITS.encode(limits));
     }
 
+    /** Whether a command is a query that no command quota refuses. */
+    public static boolean isUnmetered(Args line) {
+        return COMMANDS.hasKind(line, Kind.POLL);
+    }
+
     /** Changes the command of a read, so that topics with the records of a change feed do not exist for it. */
     public static Args withoutFeeds(Args read) {
         return Args.of(List.of(

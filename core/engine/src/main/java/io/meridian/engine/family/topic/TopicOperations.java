@@ -7,6 +7,7 @@ import io.meridian.engine.codec.RecordTypes;
 import io.meridian.engine.topic.Append;
 import io.meridian.engine.topic.EnsureTopic;
 import io.meridian.engine.topic.FindSegment;
+import io.meridian.engine.topic.FindStoredBatches;
 import io.meridian.engine.topic.RaiseEpoch;
 import io.meridian.engine.topic.ReadBounds;
 import io.meridian.engine.topic.ReadPartitions;
@@ -48,7 +49,12 @@ public final class TopicOperations {
             "topic operation",
             Stream.<List<Class<?>>>of(
                     // Producing and consuming.
-                    List.of(Append.class, ReadPartitions.class, ReadBounds.class, FindSegment.class),
+                    List.of(
+                            Append.class,
+                            FindStoredBatches.class,
+                            ReadPartitions.class,
+                            ReadBounds.class,
+                            FindSegment.class),
 
                     // Failovers and restores.
                     List.of(
