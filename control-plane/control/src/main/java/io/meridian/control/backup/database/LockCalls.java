@@ -12,14 +12,38 @@ import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.database.RestoreLock;
 import io.meridian.engine.family.dump.RestoreCommands;
 import io.meridian.engine.family.dump.ValueParts;
+import io.meridian.engine.placement.Layout;
 import io.meridian.proto.RestoreRecord;
 import io.meridian.router.route.InternalProposer;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/** Sends the commands of {@link RestoreCommands} to one group of a database. Its methods block. */
-record LockCalls(GroupCalls groups, String group, int database) {
+/** Sends the commands of {@link RestoreCommands} to one group of a database. Its methods block. Not thread-safe. */
+final class LockCalls {
     /** Ends the error of a restore that lacks the memory for a value. */
     static final String UPGRADE_HINT = ". Below feature level 5, finish the upgrade and restore the backup again:"
             + " that level loads a large value in parts, without a second copy";
+
+    private final GroupCalls groups;
+    private final String group;
+    private final int database;
+    private Layout.@Nullable Fence lastEntry;
+
+    LockCalls(GroupCalls groups, String group, int database) {
+        this.groups = groups;
+        this.group = group;
+        this.database = database;
+    }
+
+    /** The entry as of which the group has last answered. */
+    Optional<Layout.Fence> lastEntry() {
+        return Optional.ofNullable(lastEntry);
+    }
+
+    private InternalProposer.Result answered(InternalProposer.Result result) {
+        lastEntry = result.entry();
+        return result;
+    }
 
     /** The lock in the group's latest committed state. */
     RestoreLock status() {
@@ -27,13 +51,13 @@ record LockCalls(GroupCalls groups, String group, int database) {
     }
 
     InternalProposer.Result readStatus() {
-        return groups.read(group, OpenDatabases.SYSTEM_ID, RestoreCommands.statusLine(database));
+        return answered(groups.read(group, OpenDatabases.SYSTEM_ID, RestoreCommands.statusLine(database)));
     }
 
     /** Returns the lock after the command, which may have had no effect. */
     RestoreLock send(Args line) {
         groups.requireLevel(group);
-        InternalProposer.Result result = groups.write(group, database, line);
+        InternalProposer.Result result = answered(groups.write(group, database, line));
         if (result.reply().equals(ValueParts.TOO_LARGE)) {
             throw JobException.permanent("the nodes lack the memory for a large value of the backup");
         }

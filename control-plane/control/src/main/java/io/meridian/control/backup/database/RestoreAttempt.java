@@ -77,6 +77,7 @@ final class RestoreAttempt {
     private final RestoreRecord job;
     private final LeaderTasks.Tenure tenure;
     private final long id;
+    private final Map<String, LockCalls> calls = new LinkedHashMap<>();
     private @Nullable BackupStorage spooled;
 
     /** Whether the backup fits only once the database's contents are on disk. */
@@ -189,7 +190,7 @@ final class RestoreAttempt {
     }
 
     private LockCalls callsTo(String group) {
-        return context.calls(group, database);
+        return calls.computeIfAbsent(group, _ -> context.calls(group, database));
     }
 
     private Optional<RestoreRecord> currentJob() {
@@ -449,7 +450,12 @@ final class RestoreAttempt {
         boolean isComplete = restored == locks.size();
         if (isComplete) {
             // The owner may learn of the outcome in any region, and then read there.
-            context.groups().awaitEverywhere(lastEntries(), database);
+            context.groups()
+                    .awaitEverywhere(
+                            calls.values().stream()
+                                    .flatMap(group -> group.lastEntry().stream())
+                                    .toList(),
+                            database);
         }
         String reason = restored == 0
                 ? error
@@ -459,19 +465,6 @@ final class RestoreAttempt {
                 .getBackupBuilder()
                 .clearParts()
                 .clearLayout());
-    }
-
-    /** The last entry of each group that answers. One that has lost its leader has still completed the restore. */
-    private List<Layout.Fence> lastEntries() {
-        List<Layout.Fence> entries = new ArrayList<>();
-        for (String group : layout.groups()) {
-            try {
-                entries.add(callsTo(group).readStatus().entry());
-            } catch (ControlException unanswered) {
-                LOG.debug("the restore of database #{} does not wait for group {}", database, group, unanswered);
-            }
-        }
-        return entries;
     }
 
     private void update(Consumer<RestoreRecord.Builder> change) {
