@@ -27,10 +27,14 @@ public record KafkaNode(
         TopicPolicies policies) {
     /** A database's policy, as far as the feature level of its main group allows it. */
     public TopicPolicy policyOf(Database database) {
-        return policies.of(database)
-                .atLevel(() -> router.layouts()
-                        .find(database.id())
-                        .map(layout -> layout.main().view().featureLevel())
-                        .orElse(0));
+        return policies.of(database).atLevel(() -> featureLevelOf(database));
+    }
+
+    /** The feature level of a database's main group; 0 if this node does not know it. */
+    public int featureLevelOf(Database database) {
+        return router.layouts()
+                .find(database.id())
+                .map(layout -> layout.main().view().featureLevel())
+                .orElse(0);
     }
 }

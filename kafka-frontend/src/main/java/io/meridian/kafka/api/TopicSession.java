@@ -33,6 +33,9 @@ public interface TopicSession {
 
     TopicPolicy policy();
 
+    /** See {@link KafkaNode#featureLevelOf}. Any thread may call it. */
+    int featureLevel();
+
     /** The group that has the database's topics, as far as this node knows. */
     String raftGroup();
 

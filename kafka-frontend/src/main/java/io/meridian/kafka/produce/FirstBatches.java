@@ -47,6 +47,12 @@ final class FirstBatches {
             return key.producerId != BatchHeader.NO_PRODUCER;
         }
 
+        /** Whether this batch comes earlier in the same epoch. Sequences wrap around. */
+        boolean precedes(Position other) {
+            int distance = (other.sequence - sequence) & Integer.MAX_VALUE;
+            return epoch == other.epoch && distance > 0 && distance <= Integer.MAX_VALUE / 2;
+        }
+
         boolean isFirst() {
             return isIdempotent() && sequence == 0;
         }

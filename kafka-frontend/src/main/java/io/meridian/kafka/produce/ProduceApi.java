@@ -3,6 +3,7 @@ package io.meridian.kafka.produce;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.topic.Append;
 import io.meridian.engine.topic.FindStoredBatches;
@@ -201,10 +202,13 @@ public final class ProduceApi {
 
     /**
      * A quota refuses a request before a partition can recognize its duplicates. A resent batch that is already stored
-     * must still be reported as stored, so the partitions are asked before a final error is given.
+     * must still be reported as stored, so the partitions are asked before a final error is given. Below feature
+     * level 5, the leader may not know that query.
      */
     private CompletableFuture<Void> reportFailure(TopicSession session, List<Accepted> accepted, ApiError error) {
-        if (isRetriable(error.error()) || accepted.stream().noneMatch(each -> each.position.isIdempotent())) {
+        if (isRetriable(error.error())
+                || session.featureLevel() < FeatureLevels.LEVEL_5
+                || accepted.stream().noneMatch(each -> each.position.isIdempotent())) {
             accepted.forEach(each -> report(each, error));
             return CompletableFuture.completedFuture(null);
         }

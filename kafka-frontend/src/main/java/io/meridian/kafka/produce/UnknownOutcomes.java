@@ -19,7 +19,12 @@ import java.util.concurrent.CompletableFuture;
 final class UnknownOutcomes {
     private static final int FOLLOWERS_MAX = Producer.RECENT_MAX - 1;
 
-    /** A producer that goes away leaves its failures behind, so the oldest are evicted. */
+    /**
+     * A producer that goes away leaves its failures behind, so the least recently used are evicted.
+     *
+     * <p>Limit (kafka): Partitions of idempotent producers whose unanswered or failed batches a node tracks |
+     * {SENDERS_MAX} | In the least recently used, a final error is not held back, as in Kafka
+     */
     private static final int SENDERS_MAX = 4_096;
 
     /** The last batches of each sender, while one is in flight or has failed. Guarded by this. */
@@ -33,15 +38,16 @@ final class UnknownOutcomes {
      * Adds a batch, in the order of its connection.
      *
      * @param isResent completes with whether it has got a retriable error
-     * @return completes with whether it follows another batch that will be resent
+     * @return completes with whether it follows a batch with a lower sequence that will be resent
      */
     synchronized CompletableFuture<Boolean> add(
             String connection, Position position, CompletableFuture<Boolean> isResent) {
         Sender sender = new Sender(connection, position.key());
         Deque<Sent> batches = recent.computeIfAbsent(sender, _ -> new ArrayDeque<>());
+        recent.putLast(sender, batches);
         CompletableFuture<Boolean> follows = CompletableFuture.completedFuture(false);
         for (Sent earlier : batches) {
-            if (!earlier.position.equals(position)) {
+            if (earlier.position.precedes(position)) {
                 follows = follows.thenCombine(earlier.isResent, Boolean::logicalOr);
             }
         }

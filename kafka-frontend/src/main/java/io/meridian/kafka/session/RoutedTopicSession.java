@@ -90,6 +90,11 @@ public final class RoutedTopicSession implements TopicSession {
     }
 
     @Override
+    public int featureLevel() {
+        return node.featureLevelOf(access().definition());
+    }
+
+    @Override
     public String raftGroup() {
         return mainRoute().name();
     }

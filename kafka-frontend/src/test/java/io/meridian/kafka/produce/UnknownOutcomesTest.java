@@ -40,6 +40,23 @@ class UnknownOutcomesTest {
                 .containsExactly(true, true, true, true, false);
     }
 
+    /** Each would otherwise hold the other back, for as long as the producer resends both. */
+    @Test
+    void aBatchIsNotHeldBackByALaterOneOrByAnotherEpoch() {
+        var _ = send(0, 1, completedFuture(true));
+        assertThat(send(0, 0, completedFuture(false))).isCompletedWithValue(false);
+
+        Position bumped = new Position(new FirstBatches.Key(1, "t", 0, 7), 1, 2);
+        assertThat(outcomes.add("connection", bumped, completedFuture(false))).isCompletedWithValue(false);
+    }
+
+    @Test
+    void sequencesWrapAround() {
+        var _ = send(0, Integer.MAX_VALUE, completedFuture(true));
+
+        assertThat(send(0, 0, completedFuture(false))).isCompletedWithValue(true);
+    }
+
     @Test
     void aBatchIsNotHeldBackByItsOwnFailures() {
         var _ = send(0, 3, completedFuture(true));
