@@ -16,7 +16,7 @@ public interface TopicOperation<R> {
     /** A query. It cannot change anything. */
     interface Read<R> extends TopicOperation<R> {}
 
-    /** A query that counts towards no command quota, such as one that a consumer repeats while there is nothing to read. */
+    /** A query that counts towards no command quota, such as one that an idle consumer repeats. */
     interface Poll<R> extends Read<R> {}
 
     /** A write. One that adds rows calls {@link TopicState#requireMemory}. */
