@@ -109,14 +109,18 @@ class ProduceFetchClusterIT {
             RawPartition partition = RawPartition.create(far, Map.of());
             MemoryRecords invalid = idempotent(1);
             invalid.batches().iterator().next().setMaxTimestamp(TimestampType.LOG_APPEND_TIME, 2);
+            MemoryRecords corrupt = idempotent(2);
+            corrupt.buffer().put(corrupt.sizeInBytes() - 2, (byte) 1);
             cluster.cut("ap", "eu");
 
             RequestHeader first = far.send(partition.produceRequest(idempotent(0)), 11);
             RequestHeader second = far.send(partition.produceRequest(invalid), 11);
+            RequestHeader third = far.send(partition.produceRequest(corrupt), 11);
 
             assertThat(Errors.forCode(partition.produced(first).errorCode()).exception())
                     .isInstanceOf(RetriableException.class);
             assertThat(Errors.forCode(partition.produced(second).errorCode())).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+            assertThat(Errors.forCode(partition.produced(third).errorCode())).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
             Await.until(
                     "the resent batch gets its own error",
                     () -> partition.produce(invalid).errorCode() == Errors.INVALID_TIMESTAMP.code());

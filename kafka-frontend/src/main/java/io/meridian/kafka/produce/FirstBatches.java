@@ -24,7 +24,12 @@ final class FirstBatches {
     /** A producer has at most as many batches in flight as a partition remembers. */
     private static final int FOLLOWERS_MAX = Producer.RECENT_MAX - 1;
 
-    /** A producer that gives up leaves its hold behind, so the oldest are evicted. */
+    /**
+     * A producer that gives up leaves its hold behind, so the oldest are evicted.
+     *
+     * <p>Limit (kafka): Failed first batches of idempotent producers that a node remembers | {HOLDS_MAX} | Behind the
+     * oldest, only the partition checks the order
+     */
     private static final int HOLDS_MAX = 10_000;
 
     private final Map<Key, CompletableFuture<?>> inFlight = new ConcurrentHashMap<>();

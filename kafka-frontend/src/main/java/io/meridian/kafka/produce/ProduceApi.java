@@ -261,6 +261,11 @@ public final class ProduceApi {
         return error.exception() instanceof RetriableException;
     }
 
+    /** The Java client resends a corrupt batch, but librdkafka does not. */
+    private static boolean mayBeFinal(Errors error) {
+        return error == Errors.CORRUPT_MESSAGE || (error != Errors.NONE && !isRetriable(error));
+    }
+
     /** The producer gets the real error when it resends the batch; see {@link UnknownOutcomes}. */
     private CompletableFuture<Void> postponeFinalErrors(
             String connection, List<Sequenced> batches, CompletableFuture<Void> reported) {
@@ -269,8 +274,8 @@ public final class ProduceApi {
             CompletableFuture<Boolean> isResent =
                     reported.handle((_, _) -> isRetriable(Errors.forCode(batch.response.errorCode())));
             steps.add(isResent.thenAcceptBoth(
-                    unknownOutcomes.add(connection, batch.position, isResent), (isRetriable, followsResent) -> {
-                        if (followsResent && !isRetriable && batch.response.errorCode() != Errors.NONE.code()) {
+                    unknownOutcomes.add(connection, batch.position, isResent), (_, followsResent) -> {
+                        if (followsResent && mayBeFinal(Errors.forCode(batch.response.errorCode()))) {
                             fail(batch.response, EARLIER_BATCH_FAILED);
                         }
                     }));

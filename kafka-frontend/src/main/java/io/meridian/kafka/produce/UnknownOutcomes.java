@@ -5,8 +5,10 @@ import io.meridian.engine.topic.model.Producer;
 import io.meridian.kafka.produce.FirstBatches.Position;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -46,8 +48,10 @@ final class UnknownOutcomes {
         Deque<Sent> batches = recent.computeIfAbsent(sender, _ -> new ArrayDeque<>());
         recent.putLast(sender, batches);
         CompletableFuture<Boolean> follows = CompletableFuture.completedFuture(false);
-        for (Sent earlier : batches) {
-            if (earlier.position.precedes(position)) {
+        Set<Position> seen = new HashSet<>();
+        for (Sent earlier : batches.reversed()) {
+            // Only a batch's last attempt decides whether it will be resent.
+            if (earlier.position.precedes(position) && seen.add(earlier.position)) {
                 follows = follows.thenCombine(earlier.isResent, Boolean::logicalOr);
             }
         }

@@ -51,6 +51,14 @@ class UnknownOutcomesTest {
     }
 
     @Test
+    void aFailureEndsWhenTheResentBatchSucceeds() {
+        var _ = send(0, 0, completedFuture(true));
+        var _ = send(0, 0, completedFuture(false));
+
+        assertThat(send(0, 1, completedFuture(false))).isCompletedWithValue(false);
+    }
+
+    @Test
     void sequencesWrapAround() {
         var _ = send(0, Integer.MAX_VALUE, completedFuture(true));
 
