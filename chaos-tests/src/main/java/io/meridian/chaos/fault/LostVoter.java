@@ -15,7 +15,8 @@ record LostVoter(Disks disks) implements Fault {
     /** The time after which the node typically votes again. */
     private static final Duration TYPICAL_DURATION = Duration.ofSeconds(10);
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    /** Includes the node's start and its copies of all groups, while other faults and moves compete for the CPU. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     @Override
     public String name() {
