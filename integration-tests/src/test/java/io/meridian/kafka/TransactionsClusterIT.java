@@ -106,6 +106,37 @@ class TransactionsClusterIT {
         assertThat(TransactionsIT.values(clients, "t", "read_committed")).isEqualTo(committed);
     }
 
+    /** The response to a stored batch comes too late, and the batch is resent only after the transaction's timeout. */
+    @Test
+    void aTransactionKeepsItsRecordsAfterOneThatTimedOutWithAnUnansweredBatch() throws Exception {
+        try (LocalCluster cluster = start(List.of(REGION, "eu"));
+                RawKafka near = KafkaClients.of(cluster, "ap-1").raw()) {
+            RawPartition home = RawPartition.create(near, Map.of());
+            KafkaClients far = KafkaClients.of(cluster, "eu-1");
+            KafkaClients impatient = far.with("request.timeout.ms", 1_500)
+                    .with("transaction.timeout.ms", 6_000)
+                    .with("retry.backoff.ms", 9_000)
+                    .with("retry.backoff.max.ms", 9_000);
+            try (KafkaProducer<String, String> producer = producer(impatient, "p")) {
+                producer.beginTransaction();
+                var _ = producer.send(new ProducerRecord<>(home.topic(), 0, null, "answered"))
+                        .get();
+                cluster.roundTripMillis(4_000);
+                var _ = producer.send(new ProducerRecord<>(home.topic(), 0, null, "unanswered"));
+                Await.until("the batch is stored", () -> home.endOffset() >= 2);
+                cluster.roundTripMillis(0);
+                producer.abortTransaction();
+
+                producer.beginTransaction();
+                var _ = producer.send(new ProducerRecord<>(home.topic(), 0, null, "committed"));
+                producer.commitTransaction();
+            }
+
+            assertThat(TransactionsIT.values(far, home.topic(), "read_committed"))
+                    .containsExactly("committed");
+        }
+    }
+
     @Test
     void aNewLeaderTimesOutWhatTheOldOneHadBegun() throws Exception {
         try (LocalCluster cluster = start()) {

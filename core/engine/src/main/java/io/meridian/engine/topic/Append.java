@@ -3,6 +3,7 @@ package io.meridian.engine.topic;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.codec.Codec;
 import io.meridian.engine.command.Replay;
 import io.meridian.engine.segment.BatchHeader;
@@ -68,13 +69,26 @@ public record Append(List<Batch> batches, String transactionalId)
         boolean isIdempotent = header.producerId() != BatchHeader.NO_PRODUCER;
         OpenTransactions transactions = new OpenTransactions(state);
         if (header.isTransactional()) {
-            // The partition's own row of the producer may be older than the fencing, or may have been evicted.
             ProducerEpoch producer = new ProducerEpoch(header.producerId(), header.producerEpoch());
+            // After a timeout, the producer may abort and keep its epoch. It would reuse a refused batch's sequences.
+            Optional<Result> resent = transactions
+                    .timedOut(transactionalId, producer)
+                    .filter(_ -> state.featureLevel() >= FeatureLevels.LEVEL_5)
+                    .flatMap(_ -> FindStoredBatches.find(state, FindStoredBatches.Wanted.of(batch)));
+            if (resent.isPresent()) {
+                return resent.get();
+            }
+            // The partition's own row of the producer may be older than the fencing, or may have been evicted.
             var _ = transactions.ownedBy(transactionalId, producer, TopicError.INVALID_PRODUCER_EPOCH);
         }
         // Early, so that a stored batch is never reported as refused after a quota or a setting has changed.
         Optional<Producer.Batch> duplicate = isIdempotent ? state.producers().check(log, header) : Optional.empty();
         if (duplicate.isPresent()) {
+            if (transactions.isOfEarlierTransaction(
+                    header.producerId(), log, duplicate.get().baseOffset())) {
+                throw TopicError.OUT_OF_ORDER_SEQUENCE_NUMBER.because("producer " + header.producerId()
+                        + " has used sequence " + header.baseSequence() + " in an earlier transaction");
+            }
             return resultOf(log, duplicate.get().baseOffset(), duplicate.get().maxTimestamp());
         }
         if (isIdempotent) {

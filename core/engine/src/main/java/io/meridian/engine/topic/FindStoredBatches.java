@@ -32,12 +32,14 @@ public record FindStoredBatches(List<Wanted> batches) implements TopicOperation.
                 .toList();
     }
 
-    private static Optional<Append.Result> find(TopicState state, Wanted wanted) {
+    static Optional<Append.Result> find(TopicState state, Wanted wanted) {
         PartitionLog log = state.log(state.topics().require(Topic.Ref.of(wanted.topic)), wanted.partition);
         return state.producers()
                 .find(log, wanted.producerId)
                 .filter(known -> known.epoch() == wanted.epoch)
                 .flatMap(known -> Producers.findIn(known.recent(), wanted.firstSequence, wanted.lastSequence))
+                .filter(stored -> !new OpenTransactions(state)
+                        .isOfEarlierTransaction(wanted.producerId, log, stored.baseOffset()))
                 .map(stored -> Append.resultOf(log, stored.baseOffset(), stored.maxTimestamp()));
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.topic;
 
+import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.segment.BatchBuilder;
@@ -12,6 +13,7 @@ import io.meridian.engine.topic.model.ProducerEpoch;
 import io.meridian.engine.topic.model.TopicError;
 import io.meridian.engine.topic.model.Transaction;
 import java.util.List;
+import java.util.Optional;
 
 /** The partitions of open transactions: who may append to them, and how far consumers may read. */
 public final class OpenTransactions {
@@ -45,6 +47,14 @@ public final class OpenTransactions {
         return transaction;
     }
 
+    /** The transaction whose timeout has replaced this epoch, unless the producer has recovered or has a successor. */
+    public Optional<Transaction> timedOut(String transactionalId, ProducerEpoch producer) {
+        return tables.find(Transaction.TABLE, Key.of(transactionalId))
+                .filter(known -> known.hasTimedOut()
+                        && known.owner().previous().equals(Optional.of(producer))
+                        && known.owner().leaderEpoch() == state.totals().epoch());
+    }
+
     /** Adds a partition to a producer's transaction. Returns whether it is new there. */
     public boolean add(long producerId, PartitionLog log) {
         Key key = keyOf(producerId, log);
@@ -74,6 +84,19 @@ public final class OpenTransactions {
                             ? "the producer has an open transaction with this partition, but the batch is not part of it"
                             : "the producer has no open transaction with this partition");
         }
+    }
+
+    /**
+     * Whether a producer's stored batch is older than the transaction that now has its partition.
+     *
+     * <p>A batch with the same sequences is then no resend, and must not be acknowledged as one. A client whose batch
+     * times out during an abort can reuse its sequences without a new epoch.
+     */
+    boolean isOfEarlierTransaction(long producerId, PartitionLog log, long baseOffset) {
+        return state.featureLevel() >= FeatureLevels.LEVEL_5
+                && tables.find(TopicTables.TRANSACTION_PARTITIONS, keyOf(producerId, log))
+                        .filter(first -> first == NO_RECORDS || baseOffset < first)
+                        .isPresent();
     }
 
     /** Records a transactional batch that has been appended. */

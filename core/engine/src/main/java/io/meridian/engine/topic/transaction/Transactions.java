@@ -141,7 +141,7 @@ final class Transactions {
     }
 
     void addPartitions(String id, ProducerEpoch producer, List<PartitionLog> logs) {
-        if (timedOut(id, producer).isPresent()) {
+        if (partitions.timedOut(id, producer).isPresent()) {
             // Unlike PRODUCER_FENCED, it makes the producer abort and ask for its new epoch (KIP-360).
             throw TopicError.UNKNOWN_PRODUCER_ID.because("the producer's last transaction has timed out");
         }
@@ -182,7 +182,7 @@ final class Transactions {
 
     /** Returns whether the transaction was open. Repeating its outcome is not an error. */
     boolean end(String id, ProducerEpoch producer, long number, boolean isCommit) {
-        Transaction late = isCommit ? null : timedOut(id, producer).orElse(null);
+        Transaction late = isCommit ? null : partitions.timedOut(id, producer).orElse(null);
         if (late != null) {
             requireNumber(late, number);
             // The producer now knows that the transaction is over. This response cannot give it the new epoch, so it
@@ -242,14 +242,6 @@ final class Transactions {
         } else {
             var _ = fence(id, late, Optional.empty(), owner.timeoutMillis());
         }
-    }
-
-    /** The transaction whose timeout has replaced this epoch, unless the producer has recovered or has a successor. */
-    private Optional<Transaction> timedOut(String id, ProducerEpoch producer) {
-        return ids.find(id)
-                .filter(known -> known.hasTimedOut()
-                        && known.owner().previous().equals(Optional.of(producer))
-                        && isOfThisLeaderEpoch(known.owner()));
     }
 
     private Transaction ownedBy(String id, ProducerEpoch producer) {

@@ -12,6 +12,8 @@ import io.meridian.engine.family.AllCommands;
 import io.meridian.engine.family.topic.TestTopics;
 import io.meridian.engine.family.topic.TopicCommands;
 import io.meridian.engine.ordered.Key;
+import io.meridian.engine.topic.Append;
+import io.meridian.engine.topic.FindStoredBatches;
 import io.meridian.engine.topic.RaiseEpoch;
 import io.meridian.engine.topic.ReadPartitions;
 import io.meridian.engine.topic.TopicOperation;
@@ -108,6 +110,27 @@ class TransactionsTest {
         assertThat(errorOf(producer.append(0, 1))).isEqualTo(TopicError.INVALID_TXN_STATE);
         assertThat(producer.append(0, 0).baseOffset()).as("a duplicate").isZero();
         assertThat(read(0, 0).endOffset()).isEqualTo(2);
+    }
+
+    /** Acknowledging it as a duplicate would commit the transaction without its records. */
+    @Test
+    void aBatchThatReusesTheSequenceOfAnEarlierTransactionIsRefused() {
+        producer.send(0);
+        producer.end(false);
+        producer.add(0);
+
+        assertThat(errorOf(producer.append(0, 0))).isEqualTo(TopicError.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(producer.send(0)).isEqualTo(2);
+        assertThat(errorOf(producer.append(0, 0))).isEqualTo(TopicError.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(producer.append(0, 1).baseOffset()).as("a resend").isEqualTo(2);
+        assertThat(topics.run(new FindStoredBatches(List.of(wanted(0), wanted(1)))))
+                .extracting(found -> found.map(Append.Result::baseOffset))
+                .containsExactly(Optional.empty(), Optional.of(2L));
+    }
+
+    private FindStoredBatches.Wanted wanted(int sequence) {
+        return new FindStoredBatches.Wanted(
+                TOPIC, 0, producer.epoch.producerId(), producer.epoch.epoch(), sequence, sequence);
     }
 
     @Test
@@ -243,6 +266,16 @@ class TransactionsTest {
         producer.send(0);
         assertThat(producer.end(true)).isTrue();
         assertThat(read(0, 0).aborted()).hasSize(1);
+    }
+
+    @Test
+    void aTimeoutRefusesOnlyTheBatchesThatAreNotStored() {
+        producer.send(0);
+        pass(TIMEOUT_MILLIS);
+
+        assertThat(producer.append(0, 0).baseOffset()).isZero();
+        assertThat(errorOf(producer.append(0, 1))).isEqualTo(TopicError.INVALID_PRODUCER_EPOCH);
+        assertThatThrownBy(() -> producer.end(true)).hasMessageStartingWith("PRODUCER_FENCED");
     }
 
     @Test
