@@ -89,8 +89,8 @@ public final class OpenTransactions {
     /**
      * Whether a producer's stored batch is older than the transaction that now has its partition.
      *
-     * <p>A batch with the same sequences is then no resend, and must not be acknowledged as one. A client whose batch
-     * times out during an abort can reuse its sequences without a new epoch.
+     * <p>A batch with the same sequences is then no resend, and must not be acknowledged as one. Some clients reuse
+     * the sequences of a failed request without a new epoch.
      */
     boolean isOfEarlierTransaction(long producerId, PartitionLog log, long baseOffset) {
         return state.featureLevel() >= FeatureLevels.LEVEL_5

@@ -78,7 +78,7 @@ final class Transactions {
         Transaction known = ids.find(id).orElse(null);
         if (known == null) {
             state.requireHeadroom();
-            return assign(id, newProducer(), current, timeoutMillis);
+            return register(assign(id, newProducer(), current, timeoutMillis));
         }
         Owner owner = known.owner();
         if (current.isPresent() && current.equals(owner.previous()) && isOfThisLeaderEpoch(owner)) {
@@ -90,7 +90,13 @@ final class Transactions {
         if (current.isPresent() && !current.get().equals(owner.producer())) {
             throw TopicError.PRODUCER_FENCED.because("a newer producer has this transactional id");
         }
-        return fence(id, known, current, timeoutMillis);
+        return register(fence(id, known, current, timeoutMillis));
+    }
+
+    /** Not for the epoch that follows a timeout: the producer may return to its old one, whose sequences have begun. */
+    private ProducerEpoch register(ProducerEpoch producer) {
+        state.producers().register(producer.producerId());
+        return producer;
     }
 
     /** Aborts what is open, and moves on to an epoch that no producer has had. */
@@ -116,7 +122,6 @@ final class Transactions {
     private ProducerEpoch assign(
             String id, ProducerEpoch producer, Optional<ProducerEpoch> previous, int timeoutMillis) {
         saveIdle(id, new Owner(producer, previous, state.totals().epoch(), timeoutMillis), Status.EMPTY);
-        state.producers().register(producer.producerId());
         return producer;
     }
 

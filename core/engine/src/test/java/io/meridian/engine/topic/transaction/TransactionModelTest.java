@@ -132,7 +132,7 @@ class TransactionModelTest {
         for (int index = 0; index < PRODUCERS; index++) {
             Open transaction = open.get(producers.get(index).id);
             if (transaction != null && topics.redis.nowMillis() - transaction.startMillis >= TIMEOUT_MILLIS) {
-                assertThat(TestTopics.errorOf(producers.get(index).append(0, 0)))
+                assertThat(TestTopics.errorOf(producers.get(index).append(0, STEPS)))
                         .isEqualTo(TopicError.INVALID_PRODUCER_EPOCH);
                 replace(index);
             }

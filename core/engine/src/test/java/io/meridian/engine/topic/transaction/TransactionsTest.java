@@ -269,6 +269,21 @@ class TransactionsTest {
     }
 
     @Test
+    void aProducerThatKeepsItsEpochContinuesInAPartitionThatHasForgottenIt() {
+        producer.send(0);
+        var _ = producer.end(true);
+        for (int hour = 0; hour < 25; hour++) {
+            pass(3_600_000);
+        }
+        assertThat(topics.state().totals().producers()).isZero();
+        producer.send(1);
+        pass(TIMEOUT_MILLIS);
+        var _ = producer.end(false);
+
+        assertThat(producer.send(0)).isEqualTo(2);
+    }
+
+    @Test
     void aTimeoutRefusesOnlyTheBatchesThatAreNotStored() {
         producer.send(0);
         pass(TIMEOUT_MILLIS);
