@@ -84,6 +84,7 @@ final class Transactions {
         if (current.isPresent() && current.equals(owner.previous()) && isOfThisLeaderEpoch(owner)) {
             if (known.hasTimedOut()) {
                 saveIdle(id, owner, Status.ABORTED);
+                return register(owner.producer());
             }
             return owner.producer();
         }
@@ -93,7 +94,7 @@ final class Transactions {
         return register(fence(id, known, current, timeoutMillis));
     }
 
-    /** Not for the epoch that follows a timeout: the producer may return to its old one, whose sequences have begun. */
+    /** A timeout does not call this: the producer may return to its old epoch, whose sequences have begun. */
     private ProducerEpoch register(ProducerEpoch producer) {
         state.producers().register(producer.producerId());
         return producer;

@@ -37,6 +37,7 @@ import io.meridian.engine.topic.transaction.TransactionOperations.BeginTransacti
 import io.meridian.engine.topic.transaction.TransactionOperations.EndTransaction;
 import io.meridian.engine.topic.transaction.TransactionOperations.InitTransactions;
 import io.meridian.engine.topic.transaction.TransactionOperations.NewProducerId;
+import io.meridian.engine.topic.transaction.TransactionOperations.TopicPartitions;
 import io.meridian.engine.topic.transaction.TransactionTables.Totals;
 import java.util.Collections;
 import java.util.List;
@@ -281,6 +282,20 @@ class TransactionsTest {
         var _ = producer.end(false);
 
         assertThat(producer.send(0)).isEqualTo(2);
+    }
+
+    @Test
+    void theEpochThatFollowsATimeoutMustBeginAtSequenceZero() {
+        for (int hour = 0; hour < 25; hour++) {
+            pass(3_600_000);
+        }
+        producer.send(1);
+        pass(TIMEOUT_MILLIS);
+        ProducerEpoch next = bump(producer.epoch);
+        var _ = topics.run(new AddPartitionsToTransaction("p", next, List.of(new TopicPartitions(TOPIC, List.of(0)))));
+
+        var second = topics.batch("a").from(next.producerId(), next.epoch(), 1).transactional();
+        assertThat(errorOf(topics.append("p", TOPIC, 0, second))).isEqualTo(TopicError.OUT_OF_ORDER_SEQUENCE_NUMBER);
     }
 
     @Test
