@@ -136,22 +136,18 @@ final class FollowingExportIT {
         redis.client().pipeline(List.of("SET text stale", "SET surplus 1", "SELECT 9", "SET surplus 1", "SELECT 0"));
         try (LocalCluster cluster = LocalCluster.start(ONE_NODE, folder);
                 Client meridian = clientOf(cluster, "us-1")) {
-            write(meridian, "SET text imported");
-            assertThat(attempt(cluster, redis.url(), "--replace"))
-                    .startsWith("69 ")
-                    .contains("has only 1.");
-            write(meridian, "DEL text");
             MigrationIT.fill(meridian);
             assertThat(attempt(cluster, redis.url())).startsWith("69 ").contains("--replace", "nothing was exported");
-            assertThat(attempt(cluster, redis.url(), "--replace", "--dry-run")).startsWith("0 would export 14 keys");
+            assertThat(attempt(cluster, redis.url(), "--replace", "--accept-loss", "--dry-run"))
+                    .startsWith("0 would export 14 keys");
             write(meridian, "MERIDIAN IMPORT-BEGIN 1 MERGE");
-            assertThat(attempt(cluster, redis.url(), "--replace"))
+            assertThat(attempt(cluster, redis.url(), "--replace", "--accept-loss"))
                     .startsWith("69 ")
                     .contains("has not ended");
             write(meridian, "MERIDIAN IMPORT-END 1");
             assertThat(redis.run("GET text")).isEqualTo("stale");
 
-            ServerProcess export = follow(cluster, redis.url(), "--replace");
+            ServerProcess export = follow(cluster, redis.url(), "--replace", "--accept-loss");
             assertThat(dataSet.of(redis.client())).isEqualTo(dataSet.of(meridian));
 
             write(
@@ -279,31 +275,33 @@ final class FollowingExportIT {
             assertThat(redis.run("GET returned")).isEqualTo("1");
 
             write(meridian, "SETRANGE long 2000000 x");
-            assertThat(attempt(cluster, redis.url(), "--replace"))
+            assertThat(attempt(cluster, redis.url(), "--replace", "--accept-loss"))
                     .startsWith("65 ")
                     .contains("key long", "proto-max");
             write(meridian, "DEL long", "SELECT 2", "SET far 1");
-            assertThat(attempt(cluster, redis.url(), "--replace"))
+            assertThat(attempt(cluster, redis.url(), "--replace", "--accept-loss"))
                     .startsWith("65 ")
                     .contains("SELECT 2");
             write(meridian, "DEL far", "SELECT 0", "BF.ADD seen a");
-            assertThat(attempt(cluster, redis.url(), "--replace"))
+            assertThat(attempt(cluster, redis.url(), "--replace", "--accept-loss"))
                     .startsWith("65 ")
                     .contains("RESTORE seen", "module");
             write(meridian, "DEL seen");
             IntStream.range(0, 100).forEach(i -> write(meridian, "SETRANGE k" + i + " 100000 x"));
             redis.run("CONFIG SET maxmemory 4mb");
-            assertThat(attempt(cluster, redis.url(), "--replace"))
+            assertThat(attempt(cluster, redis.url(), "--replace", "--accept-loss"))
                     .startsWith("65 ")
                     .contains("OOM");
             redis.run("CONFIG SET maxmemory-policy allkeys-lru");
-            assertThat(attempt(cluster, redis.url(), "--replace"))
+            assertThat(attempt(cluster, redis.url(), "--replace", "--accept-loss"))
                     .startsWith("65 ")
                     .contains("has evicted keys");
 
             String itself = "redis://:" + LocalCluster.token("us") + "@127.0.0.1:"
                     + cluster.resp("us-1").getPort();
-            assertThat(attempt(cluster, itself, "--replace")).startsWith("69 ").contains("is a Meridian node");
+            assertThat(attempt(cluster, itself, "--replace", "--accept-loss"))
+                    .startsWith("69 ")
+                    .contains("is a Meridian node");
             assertThat(attempt(cluster, servers.startCluster().getFirst().url()))
                     .contains("a single master");
             assertThat(attempt(cluster, servers.startReplicaOf(redis).url())).contains("it is a replica");
@@ -390,7 +388,7 @@ final class FollowingExportIT {
                 worker.getOutputStream().write("BRPOP jobs 0\r\n".getBytes(StandardCharsets.US_ASCII));
                 Await.until(
                         "the worker waits", () -> restarted.run("INFO clients").contains("blocked_clients:1"));
-                assertThat(attempt(cluster, redis.url(), "--replace"))
+                assertThat(attempt(cluster, redis.url(), "--replace", "--accept-loss"))
                         .contains("blocking command", "nothing was exported");
             }
         }
@@ -431,6 +429,47 @@ final class FollowingExportIT {
 
             assertEnds(export, ExitCode.UNAVAILABLE, "an import has changed the database");
             assertThat(redis.run("GET last")).isEqualTo("copy");
+        }
+    }
+
+    @Test
+    void keysThatAFailedImportHasLeftOutAreSavedBeforeTheyAreReplaced() throws Exception {
+        Redis redis = servers.start();
+        IntStream.range(0, 10).forEach(i -> redis.run("SET k" + i + " " + i));
+        String file = folder.resolve("old.rdb").toString();
+        try (LocalCluster cluster = LocalCluster.start(ONE_NODE, folder);
+                Client meridian = clientOf(cluster, "us-1")) {
+            // This user's import fails at the key "last", when the database has most keys.
+            write(meridian, "ACL SETUSER narrow on >secret ~k? +@all");
+            String node = "@127.0.0.1:" + cluster.resp("us-1").getPort();
+            ServerProcess failing = NodeProcess.start(
+                    List.of("admin", "import", redis.url(), "--into", "redis://narrow:secret" + node), Map.of());
+            exports.add(failing);
+            Await.until(failing::log, () -> meridian.number("DBSIZE") == 10);
+            redis.run("SET last copy");
+            assertEnds(failing, ExitCode.DATA, "NOPERM");
+            Map<String, String> original = dataSet.of(redis.client());
+
+            assertThat(attempt(cluster, redis.url(), "--replace")).contains("either --save=FILE or --accept-loss");
+            assertThat(attempt(cluster, redis.url(), "--replace", "--save", file + "/missing/folder"))
+                    .startsWith("69 ")
+                    .contains("nothing was exported");
+            redis.run("ACL SETUSER default -psync");
+            assertThat(attempt(cluster, redis.url(), "--replace", "--save", file))
+                    .startsWith("69 ")
+                    .contains("NOPERM", "nothing was exported");
+            redis.run("ACL SETUSER default +psync");
+            assertThat(dataSet.of(redis.client())).isEqualTo(original);
+
+            assertCutover(follow(cluster, redis.url(), "--replace", "--save", file), meridian, redis);
+            assertThat(redis.run("EXISTS last")).isEqualTo("0");
+            assertThat(attempt(cluster, redis.url(), "--replace", "--save", file))
+                    .contains("already exists");
+
+            String into = "redis://:" + LocalCluster.token("us") + node;
+            assertThat(attempt(List.of("import", file, "--into", into, "--flush")))
+                    .startsWith("0 ");
+            assertThat(dataSet.of(meridian)).isEqualTo(original);
         }
     }
 

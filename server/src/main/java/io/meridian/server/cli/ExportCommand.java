@@ -96,8 +96,22 @@ final class ExportCommand extends OperationCommand.Mutating {
             description = "The database to export, if the cluster has several.")
     private @Nullable String database;
 
-    @Option(names = "--replace", description = "Overwrites an existing file, or the keys and functions of the Redis.")
+    @Option(
+            names = "--replace",
+            description =
+                    "Overwrites an existing file, or the keys and functions of the Redis. The latter needs --save "
+                            + "or --accept-loss.")
     private boolean replaces;
+
+    @Option(
+            names = "--save",
+            paramLabel = "FILE",
+            description =
+                    "A new RDB file, to which the keys and functions of the Redis are saved before they are replaced.")
+    private @Nullable Path saved;
+
+    @Option(names = "--accept-loss", description = "Replaces the keys and functions of the Redis without saving them.")
+    private boolean acceptsLoss;
 
     private final String run = UUID.randomUUID().toString();
 
@@ -117,6 +131,8 @@ final class ExportCommand extends OperationCommand.Mutating {
         }
         boolean hasFollowOption = Stream.of(
                         "--follow",
+                        "--save",
+                        "--accept-loss",
                         "--standby",
                         "--cutover-seconds",
                         "--redis-cacert",
@@ -131,6 +147,15 @@ final class ExportCommand extends OperationCommand.Mutating {
     }
 
     private int follow(String redis) throws StartException, InterruptedException {
+        if (replaces ? acceptsLoss == (saved != null) : acceptsLoss || saved != null) {
+            throw new ParameterException(
+                    spec().commandLine(),
+                    "the Redis may have the last copy of its keys: give --replace together with either --save=FILE or --accept-loss");
+        }
+        if (saved != null && Files.exists(saved)) {
+            // It may be from an earlier attempt, which has since overwritten the Redis.
+            throw new StartException(ExitCode.IO, saved + " already exists: keep it, and name another file");
+        }
         List<AdminClient> ports = new ArrayList<>();
         try {
             ports.add(port());
@@ -161,6 +186,7 @@ final class ExportCommand extends OperationCommand.Mutating {
                             .toList(),
                     RedisDeployment.parse(redis, pems, Optional.ofNullable(sentinelLogin)),
                     replaces,
+                    Optional.ofNullable(saved),
                     Duration.ofSeconds(cutoverSeconds));
             return new FollowingExport(plan, progressLine()::show, NodeClock.ofSystem());
         } catch (IllegalArgumentException wrong) {

@@ -50,6 +50,7 @@ final class ExportStep {
                                 .toList(),
                         RedisDeployment.parse(redis.url(), Pems.NONE, Optional.empty()),
                         true,
+                        Optional.empty(),
                         CUTOVER_TIMEOUT),
                 (_, _, _) -> {},
                 NodeClock.ofSystem());

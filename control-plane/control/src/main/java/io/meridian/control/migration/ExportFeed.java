@@ -46,9 +46,6 @@ final class ExportFeed implements Runnable {
     /** The parameter with the highest RDB version that the Redis reads. */
     static final String RDB_VERSION = "rdb-version";
 
-    /** The parameter with the fewest keys that the database must have. */
-    static final String KEYS_MIN = "keys-min";
-
     /** A chunk is sent once it has this size. */
     static final int CHUNK_BYTES = 128 << 10;
 
@@ -317,7 +314,9 @@ final class ExportFeed implements Runnable {
             ImportProgress lastImport = view.part(ImportsPart.class).of(database);
             if (lastImport.isActive(view.nowMillis())) {
                 // Its source may be the very Redis whose keys this would delete.
-                throw new IllegalStateException("an import into the database has not ended");
+                throw new IllegalStateException("an import into the database has not ended. If its command was "
+                        + "killed, run the import again, or end it with 'MERIDIAN IMPORT-BEGIN 1 MERGE' and "
+                        + "'MERIDIAN IMPORT-END 1'");
             }
             origin = new Change.Origin(
                     replica.group(), replica.incarnation(), replica.epoch(), layout.generation(), lastImport.id());

@@ -164,7 +164,7 @@ final class ExportTarget implements AutoCloseable {
         return rdbVersion;
     }
 
-    long keyCount() throws IOException {
+    private long keyCount() throws IOException {
         long count = 0;
         for (String numbered : link.info("keyspace").values()) {
             count += RedisLink.number(numbered.replaceFirst("keys=([0-9]+).*", "$1"));

@@ -225,15 +225,6 @@ public final class Exports implements AutoCloseable {
         if (replicas.isEmpty() || layouts.hasHeldSource(database)) {
             return Optional.of(notServed(database));
         }
-        long keys = replicas.get().stream()
-                .mapToLong(replica ->
-                        replica.read(database.id(), 0, COUNT.answering()) instanceof Reply.Int(long count) ? count : 0)
-                .sum();
-        if (keys < Long.parseLong(request.required(ExportFeed.KEYS_MIN))) {
-            return Optional.of(Outcome.refused(
-                    "the export would delete most keys of the Redis, because database " + database.name() + " has only "
-                            + keys + ". Was its import incomplete? If you want them deleted, run FLUSHALL there"));
-        }
         if (followers.size() >= FOLLOWERS_MAX) {
             return Optional.of(Outcome.refused(
                     "this node is followed by " + FOLLOWERS_MAX + " exports, which is the limit: ask another node"));

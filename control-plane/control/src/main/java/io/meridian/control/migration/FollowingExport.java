@@ -9,6 +9,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.time.NodeClock;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -52,6 +53,7 @@ public final class FollowingExport {
     private final Map<String, Change.Origin> origins = new HashMap<>();
     private final Set<Long> earlierImports = new HashSet<>(Set.of(0L));
     private long generation;
+    private boolean isSaved;
     private boolean hasStarted;
     private boolean hasFinishedRound;
     private long roundNanos;
@@ -72,9 +74,15 @@ public final class FollowingExport {
      *
      * @param nodes tried in turn when one fails
      * @param replaces whether the Redis may have keys or functions
+     * @param rdbFile receives those before they are replaced; if empty, they are lost
      * @param cutoverTimeout how long the Redis may take to catch up after {@link #finish}
      */
-    public record Plan(List<Node> nodes, RedisDeployment redis, boolean replaces, Duration cutoverTimeout) {}
+    public record Plan(
+            List<Node> nodes,
+            RedisDeployment redis,
+            boolean replaces,
+            Optional<Path> rdbFile,
+            Duration cutoverTimeout) {}
 
     /** The node cannot continue its feed. */
     private static final class NodeException extends IOException {
@@ -140,7 +148,7 @@ public final class FollowingExport {
             if (!hasStarted && !plan.replaces && !target.isEmpty()) {
                 throw MigrationException.unavailable(
                         target.address()
-                                + " has keys or functions: --replace overwrites them, and deletes those that the database lacks");
+                                + " has keys or functions: --replace overwrites them, and deletes those that the database lacks; add --save FILE to keep a copy");
             }
             return target;
         } catch (IOException | RuntimeException failed) {
@@ -151,6 +159,38 @@ public final class FollowingExport {
 
     private RedisAddress master() throws IOException {
         return Objects.requireNonNull(plan.redis.masters().get(RedisDeployment.UNSHARDED));
+    }
+
+    /**
+     * The keys cannot tell whether the Redis has their last copy: one that the database lacks was either deleted there,
+     * or never imported. So all are saved. A write that the file misses ends the export before it changes anything.
+     */
+    private void save(RedisAddress redis, Path path) {
+        String text = "saving the keys of " + redis + " to " + path;
+        try (RedisSource source = new RedisSource(redis, true, clock);
+                RdbOutput file = new RdbOutput(path)) {
+            source.copyTo(file.whole(), (bytes, total) -> {
+                requireTimeLeft(text);
+                if (isReportDue()) {
+                    progress.report(text, bytes, total);
+                }
+            });
+            file.finish();
+        } catch (IOException failed) {
+            throw MigrationException.unavailable(
+                    text + " has failed: " + RedisLink.reasonOf(failed)
+                            + ". If the Redis forbids PSYNC, back it up in another way, and use --accept-loss instead of --save");
+        }
+        isSaved = true;
+        progress.report("saved the keys and functions of " + redis + " to " + path, 0, 0);
+    }
+
+    private boolean isReportDue() {
+        boolean isDue = clock.nanos() - reportedNanos >= REPORT_INTERVAL_NANOS;
+        if (isDue) {
+            reportedNanos = clock.nanos();
+        }
+        return isDue;
     }
 
     /** Until the export has started, each node is tried only once, so that a wrong address fails fast. */
@@ -204,7 +244,7 @@ public final class FollowingExport {
         return new Outcome(
                 stop.isDataError() ? State.FAILED : State.INCOMPLETE,
                 stop.getMessage() + "\nthe Redis may lack writes (" + lag()
-                        + "). --replace starts over, and deletes whatever only the Redis has: save that first, or export to another Redis");
+                        + "). --replace --save FILE starts over, and moves whatever only the Redis has to that file");
     }
 
     private String lag() {
@@ -217,14 +257,12 @@ public final class FollowingExport {
     private final class Feed {
         private final Node node;
         private final ExportTarget target;
-        private final long keysMin;
         private final String run = UUID.randomUUID().toString();
         private long number;
         private String whyBehind = "";
         private long lookupNanos = clock.nanos();
 
-        Feed(Node node, ExportTarget target) throws IOException {
-            this.keysMin = hasStarted ? 0 : Math.ceilDiv(target.keyCount(), 2);
+        Feed(Node node, ExportTarget target) {
             this.node = node;
             this.target = target;
         }
@@ -282,6 +320,10 @@ public final class FollowingExport {
         private Change.RoundEnd applyChunks() throws IOException {
             while (true) {
                 ByteReader chunk = new ByteReader(fetch());
+                if (!hasStarted && !isSaved && plan.rdbFile.isPresent() && !target.isEmpty()) {
+                    // Only now, so that an export that the node refuses leaves no file.
+                    save(target.address(), plan.rdbFile.get());
+                }
                 // After the wait for the node, during which the applications may have returned.
                 target.verify();
                 if (!hasStarted) {
@@ -338,8 +380,6 @@ public final class FollowingExport {
                     run,
                     Operation.Request.CHUNK,
                     Long.toString(piece),
-                    ExportFeed.KEYS_MIN,
-                    Long.toString(keysMin),
                     ExportFeed.RDB_VERSION,
                     Integer.toString(target.rdbVersion())));
         }
@@ -353,8 +393,7 @@ public final class FollowingExport {
         }
 
         private void report() {
-            if (clock.nanos() - reportedNanos >= REPORT_INTERVAL_NANOS) {
-                reportedNanos = clock.nanos();
+            if (isReportDue()) {
                 progress.report(
                         lag() + ", " + changes + " keys sent" + (target.isCopying() ? "; copying all keys" : ""), 0, 0);
             }

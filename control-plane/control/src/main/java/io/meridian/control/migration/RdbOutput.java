@@ -19,7 +19,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 
 /**
- * Writes an RDB file whose header is known only at the end. The file is renamed into place once it is complete and
+ * Writes an RDB file, whole or with a header that is known only at the end. The file is renamed into place once it is complete and
  * synced. Not thread-safe.
  */
 public final class RdbOutput implements Closeable {
@@ -44,6 +44,11 @@ public final class RdbOutput implements Closeable {
         return Channels.newOutputStream(file);
     }
 
+    /** The stream for a whole file, which {@link #finish()} ends; unbuffered, and must not be closed. */
+    OutputStream whole() throws IOException {
+        return Channels.newOutputStream(file.position(0));
+    }
+
     public void finish(byte[] header) throws IOException {
         Channels.newOutputStream(file.position(0)).write(header);
         long checksum = checksumOf(Channels.newInputStream(file.position(0)));
@@ -52,6 +57,10 @@ public final class RdbOutput implements Closeable {
                         .order(ByteOrder.LITTLE_ENDIAN)
                         .putLong(checksum)
                         .array());
+        finish();
+    }
+
+    void finish() throws IOException {
         file.force(true);
         file.close();
         Files.move(partial, path, StandardCopyOption.ATOMIC_MOVE);
