@@ -14,6 +14,7 @@ import io.meridian.engine.queue.inspect.Filter;
 import io.meridian.engine.queue.inspect.Listing;
 import io.meridian.engine.queue.inspect.MessageOperations;
 import io.meridian.engine.queue.model.Attempt;
+import io.meridian.engine.queue.model.Claim;
 import io.meridian.engine.queue.model.Header;
 import io.meridian.engine.queue.model.MessageSpec;
 import io.meridian.engine.queue.model.Target;
@@ -108,9 +109,11 @@ class WorkflowSimulationTest {
     /** Claims what is due, and lets one request end. */
     private void advance(boolean mayFail) {
         queue.redis.pass(100);
-        queue.sync(holder, 100)
-                .claims()
-                .forEach(claim -> Delivery.of(queue.state(), claim).ifPresent(inFlight::add));
+        for (Claim claim : queue.sync(holder, 100).claims()) {
+            // Like the dispatcher, it returns the claim of a message that was canceled before its retry.
+            Delivery.of(queue.state(), claim)
+                    .ifPresentOrElse(inFlight::add, () -> queue.sync(holder, 0, Attempt.returned(claim, 0)));
+        }
         if (inFlight.isEmpty()) {
             return;
         }
