@@ -48,6 +48,7 @@ final class SentinelClientsIT {
             "node-redis",
             "redis-py",
             "redis-rb",
+            "redis-client",
             "jedis",
             "lettuce",
             "redisson",
@@ -66,6 +67,7 @@ final class SentinelClientsIT {
         Program node = Program.requireNode();
         Program python = Program.requirePython("redis", "apt install python3-redis");
         Program ruby = Program.require("ruby", "apt install ruby-redis");
+        Program newerRuby = Program.requireFetched("redis-client", "redis-client-0/ruby");
         try (LocalCluster cluster = LocalCluster.start(ClusterPlan.oneRegion(3), folder);
                 ExecutorService threads = Executors.newCachedThreadPool()) {
             String leader = cluster.awaitLeader("us");
@@ -81,6 +83,7 @@ final class SentinelClientsIT {
                     threads.submit(() -> node.runChecks("js/sentinel.mjs", 4, settings)),
                     threads.submit(() -> python.runChecks("clients/sentinel.py", 1, settings)),
                     threads.submit(() -> ruby.runChecks("clients/sentinel.rb", 1, settings)),
+                    threads.submit(() -> newerRuby.runChecks("clients/sentinel_redis_client.rb", 1, settings)),
                     threads.submit(() -> runJedis(ports)),
                     threads.submit(() -> runLettuce(ports)),
                     threads.submit(() -> runRedisson(ports)),
