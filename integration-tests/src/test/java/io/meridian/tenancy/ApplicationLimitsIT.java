@@ -51,7 +51,12 @@ final class ApplicationLimitsIT {
 
             assertThat(client.run("EVAL \"for i = 1, 2e7 do end\" 0")).contains("too many instructions");
 
-            assertThat(client.run("EVAL \"" + flush + "\" 0 wp:posts:*"))
+            // The flush of a whole site spares some groups, so its own code does more for each key.
+            String sparing = flush.replace(
+                    "removed = removed + redis.call('DEL', key)",
+                    "local goes = true for _, group in pairs(KEYS) do goes = goes and not key:find(group, 3)"
+                            + " if not goes then break end end if goes then removed = removed + redis.call('DEL', key) end");
+            assertThat(client.run("EVAL \"" + sparing + "\" 2 :users: :site-options: wp:posts:*"))
                     .as("a slow machine may need longer than the request timeout")
                     .matches(keys - keys / 10 + "|-UNKNOWN .*");
             Await.until("all keys are deleted", () -> client.run("DBSIZE").equals("0"));

@@ -49,15 +49,22 @@ public final class ScriptBudget {
 
     /**
      * Limit (transactions): Script: free steps for {@code SCAN} | {SCAN_STEPS_PER_KEY} for each key of the numbered
-     * database, at most {SCRIPT_STEPS_MAX}, and {DELETION_FACTOR} times as many for {@code DEL} and {@code UNLINK} that
-     * remove keys. None if {@code script-steps} is below its default | Further calls count as usual
+     * database, at most {SCRIPT_STEPS_MAX}. None if {@code script-steps} is below its default | Further calls count as
+     * usual
      *
      * <p>Caches flush a group of keys with a script, so this is enough to scan and delete a million. From feature level
      * 5.
      */
     private static final long SCAN_STEPS_PER_KEY = 100;
 
-    public static final int DELETION_FACTOR = 3;
+    public static final int DELETION_FACTOR = 4;
+
+    /**
+     * Limit (transactions): Script: free steps for {@code DEL} and {@code UNLINK}, and the Lua code before each call |
+     * {DELETION_STEPS_PER_KEY} for each removed key, and in total {DELETION_FACTOR} times the free steps for
+     * {@code SCAN} | Further steps count as usual
+     */
+    public static final long DELETION_STEPS_PER_KEY = 400;
 
     /** The cost in steps of one work unit, or of one command argument. */
     public static final int ELEMENT_STEPS = 4;

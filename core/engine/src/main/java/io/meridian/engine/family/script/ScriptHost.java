@@ -52,8 +52,8 @@ final class ScriptHost {
     /** The fixed cost of a command in instructions, excluding its reply. */
     private static final int COMMAND_STEPS = 200;
 
-    /** What a loop around SCAN or DEL spends on each round, apart from the call. */
-    private static final int SWEEP_LOOP_STEPS = 50;
+    /** What a loop around SCAN spends on each round, apart from the call. */
+    private static final int SCAN_LOOP_STEPS = 50;
 
     private static final int ELEMENT_STEPS = ScriptBudget.ELEMENT_STEPS;
 
@@ -89,6 +89,8 @@ final class ScriptHost {
     private int logLines;
     private long scanStepsLeft;
     private long deletionStepsLeft;
+    // The script's remaining steps when its last command ended.
+    private long stepsAfterCommand;
     private boolean isBroken;
     // Whether a command failed with an unexpected exception, after which this host is not reused.
     private boolean hasCommandFailed;
@@ -197,6 +199,7 @@ final class ScriptHost {
         long stepsMax = in.keys().scriptWork().scriptStepsMax();
         scanStepsLeft = mayScan ? in.keys().scriptWork().scanSteps(in.keys().size()) : 0;
         deletionStepsLeft = scanStepsLeft * ScriptBudget.DELETION_FACTOR;
+        stepsAfterCommand = stepsMax;
         long stepsWithRefunds = stepsMax + scanStepsLeft + deletionStepsLeft;
         if (in.keys().featureLevel() >= FeatureLevels.LEVEL_2) {
             lua.beginCollecting(stepsMax, MEMORY_MAX);
@@ -305,24 +308,33 @@ final class ScriptHost {
         }
         Object value = replies.toLua(reply, isResp3);
         if (rejected == null) {
-            refund(reply, stepsBefore - lua.budget().stepsLeft() + SWEEP_LOOP_STEPS);
+            refund(reply, stepsBefore);
         }
+        stepsAfterCommand = lua.budget().stepsLeft();
         if (raises && reply instanceof Reply.Failure) {
             throw new LuaError(value);
         }
         return value;
     }
 
-    /** Gives back the steps of a command that scans or removes keys, while the script has such steps left. */
-    private void refund(Reply reply, long steps) {
+    /**
+     * Gives back the steps of a command that scans or removes keys, while the script has such steps left. A removal also
+     * covers the Lua code that has led to it, which may compare the key with patterns.
+     */
+    private void refund(Reply reply, long stepsBefore) {
         Bytes name = line.bytesAt(0);
-        if (name.isWord("SCAN") && steps <= scanStepsLeft) {
-            scanStepsLeft -= steps;
-            lua.budget().grant(steps);
-        } else if ((name.isWord("DEL") || name.isWord("UNLINK"))
-                && steps <= deletionStepsLeft
-                && reply instanceof Reply.Int(long removed)
-                && removed > 0) {
+        long stepsLeft = lua.budget().stepsLeft();
+        if (name.isWord("SCAN")) {
+            long steps = stepsBefore - stepsLeft + SCAN_LOOP_STEPS;
+            if (steps <= scanStepsLeft) {
+                scanStepsLeft -= steps;
+                lua.budget().grant(steps);
+            }
+        } else if ((name.isWord("DEL") || name.isWord("UNLINK")) && reply instanceof Reply.Int(long removed)) {
+            long steps = Math.clamp(
+                    stepsAfterCommand - stepsLeft,
+                    0,
+                    Math.min(deletionStepsLeft, removed * ScriptBudget.DELETION_STEPS_PER_KEY));
             deletionStepsLeft -= steps;
             lua.budget().grant(steps);
         }
