@@ -161,8 +161,8 @@ public final class Router {
         Monitors monitors = new Monitors(context);
         NodeInspector local = new NodeInspector(context, counters.slowLog(), monitors, sessions::of);
         this.diagnostics = new DatabaseInspector(context, local, peers::call);
-        this.cutOffDetector = new CutOffDetector(
-                context.self(), routeTable::views, context::otherNodesOfRegion, peers::call, environment);
+        this.cutOffDetector =
+                new CutOffDetector(context.self(), routeTable::views, context::otherNodesOfRegion, environment);
         cutOffDetector.disconnectWith(sessions::disconnectAll);
         this.nodeRequests = new NodeRequests(
                 context,

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Silence alone is not enough, because a region that has lost the WAN must keep its clients. So a node that hears no
  * leader asks the others of its region. It is cut off if one of them hears that leader, or if it reaches no majority of
- * the region. While it hears all leaders every second, it sends nothing. Thread- safe.
+ * the region. While it hears all leaders every second, it sends nothing. Thread-safe.
  */
 public final class CutOffDetector {
     private static final Logger LOG = LoggerFactory.getLogger(CutOffDetector.class);
@@ -65,7 +65,6 @@ public final class CutOffDetector {
     private final String self;
     private final Supplier<List<GroupView>> views;
     private final Supplier<List<String>> peers;
-    private final NodeCalls calls;
     private final Environment environment;
     private final List<Runnable> disconnectors = new CopyOnWriteArrayList<>();
 
@@ -90,15 +89,10 @@ public final class CutOffDetector {
 
     /** @param peers the other nodes of this region */
     public CutOffDetector(
-            String self,
-            Supplier<List<GroupView>> views,
-            Supplier<List<String>> peers,
-            NodeCalls calls,
-            Environment environment) {
+            String self, Supplier<List<GroupView>> views, Supplier<List<String>> peers, Environment environment) {
         this.self = self;
         this.views = views;
         this.peers = peers;
-        this.calls = calls;
         this.environment = environment;
     }
 
@@ -133,8 +127,12 @@ public final class CutOffDetector {
                 .toList());
     }
 
-    /** Call several times a second. */
-    public void tick(Pings pings) {
+    /**
+     * Call several times a second.
+     *
+     * @param calls must not share a connection with forwarded requests, which may be large
+     */
+    public void tick(NodeCalls calls, Pings pings) {
         List<String> others = peers.get();
         if (!startPoll()) {
             return;
@@ -145,7 +143,7 @@ public final class CutOffDetector {
                         .setCutOffNode(reason.isPresent() ? self : ""))
                 .build();
         List<CompletableFuture<Optional<Reply>>> answers =
-                others.stream().map(node -> ask(node, poll, pings)).toList();
+                others.stream().map(node -> ask(node, poll, calls, pings)).toList();
         var _ = CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .thenRun(() -> {
                     Map<String, Reply> byNode = new TreeMap<>();
@@ -159,8 +157,8 @@ public final class CutOffDetector {
                 });
     }
 
-    /** Empty if the node is out of reach. The poll may wait behind large writes, so a ping also counts. */
-    private CompletableFuture<Optional<Reply>> ask(String node, NodeRequest poll, Pings pings) {
+    /** Empty if the node is out of reach. The poll's connection may still be opening, so a ping also counts. */
+    private CompletableFuture<Optional<Reply>> ask(String node, NodeRequest poll, NodeCalls calls, Pings pings) {
         CompletableFuture<Boolean> isPinged = environment
                 .orTimeout(pings.ping(node, ANSWER_MILLIS), ANSWER_MILLIS)
                 .exceptionally(_ -> false);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.engine.Reply;
 import io.meridian.engine.entry.GroupView;
+import io.meridian.proto.NodeRequest;
 import io.meridian.proto.ProcessRequest;
 import io.meridian.router.testing.ManualTime;
 import java.lang.reflect.Proxy;
@@ -38,17 +39,8 @@ final class CutOffDetectorTest {
                 default -> silenceMillis;
             });
 
-    private final CutOffDetector cutOffDetector = new CutOffDetector(
-            "a",
-            () -> List.of(view),
-            () -> List.of("b", "c"),
-            (node, _) -> {
-                polls.incrementAndGet();
-                return answers.containsKey(node)
-                        ? CompletableFuture.completedFuture(answers.get(node))
-                        : new CompletableFuture<>();
-            },
-            time.environment(() -> 1));
+    private final CutOffDetector cutOffDetector =
+            new CutOffDetector("a", () -> List.of(view), () -> List.of("b", "c"), time.environment(() -> 1));
 
     @BeforeEach
     void countDisconnections() {
@@ -59,11 +51,18 @@ final class CutOffDetectorTest {
         return new Reply.Array(List.of(new Reply.Array(List.of(Reply.Bulk.of("us/0"), Reply.Bulk.of(leader)))));
     }
 
+    private CompletableFuture<Reply> poll(String node, NodeRequest request) {
+        polls.incrementAndGet();
+        return answers.containsKey(node)
+                ? CompletableFuture.completedFuture(answers.get(node))
+                : new CompletableFuture<>();
+    }
+
     private void pass(long millis) {
         for (long passed = 0; passed < millis; passed += 250) {
             silenceMillis += isSilent ? 250 : 0;
             time.pass(250);
-            cutOffDetector.tick((_, _) -> CompletableFuture.completedFuture(arePingsAnswered));
+            cutOffDetector.tick(this::poll, (_, _) -> CompletableFuture.completedFuture(arePingsAnswered));
         }
     }
 

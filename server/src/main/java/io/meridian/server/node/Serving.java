@@ -78,6 +78,7 @@ public final class Serving implements AutoCloseable {
     private final Components components = new Components();
     private volatile boolean isServing;
     private final PersistentChannels channels;
+    private final PersistentChannels cutOffChannels;
     private final StoreParts storeParts;
     private final Store store;
     private final NodeReplicas replicas;
@@ -114,6 +115,7 @@ public final class Serving implements AutoCloseable {
         PeerSetup setup = PeerSetup.of(config, found.topology().digest(), certificates, shared);
         PeerChannels peers = setup.channels();
         this.channels = new PersistentChannels(peers, shared.addresses(), ForwardClient.MESSAGE_BYTES_MAX);
+        this.cutOffChannels = new PersistentChannels(peers, shared.addresses(), ForwardClient.MESSAGE_BYTES_MAX);
         NodeReplicas.learnAddresses(found.topology(), shared.addresses());
         try {
             this.storeParts = new StoreParts(config, shared, limits, setup, components);
@@ -190,8 +192,12 @@ public final class Serving implements AutoCloseable {
                     components.add("Kafka parts", new KafkaParts(config, metadata::topology, store, router, leaders));
             leaderEndpoint.serve(leaders);
             Components.every(timer, SAMPLE_MILLIS, "sampling counters", host::sample);
+            ForwardClient cutOffPolls = components.add(
+                    "client of cut-off polls",
+                    new ForwardClient(
+                            cutOffChannels::to, config.timeouts().request().toMillis(), timer, environment));
             Components.every(timer, SAMPLE_MILLIS, "checking whether the node is cut off", () -> {
-                router.cutOffDetector().tick(store::ping);
+                router.cutOffDetector().tick(cutOffPolls::call, store::ping);
                 store.cutOff(router.cutOffDetector().reason().isPresent());
             });
             Components.every(timer, SAMPLE_MILLIS, "announcing primaries", host::announcePrimaries);
@@ -407,6 +413,7 @@ public final class Serving implements AutoCloseable {
         ports.crash();
         Components.closeQuietly("metadata loader", metadata);
         channels.close();
+        cutOffChannels.close();
     }
 
     /**
@@ -428,5 +435,6 @@ public final class Serving implements AutoCloseable {
         }
         components.closeDownTo(0);
         channels.close();
+        cutOffChannels.close();
     }
 }
