@@ -19,8 +19,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 
 /**
- * Writes an RDB file, whole or with a header that is known only at the end. The file is renamed into place once it is complete and
- * synced. Not thread-safe.
+ * Writes an RDB file, whole or with a header that is known only at the end. The file is renamed into place once
+ * it is complete and synced. Not thread-safe.
  */
 public final class RdbOutput implements Closeable {
     private static final int BUFFER_BYTES = 1 << 16;

@@ -318,8 +318,8 @@ final class ScriptHost {
     }
 
     /**
-     * Gives back the steps of a command that scans or removes keys, while the script has such steps left. A removal also
-     * covers the Lua code that has led to it, which may compare the key with patterns.
+     * Gives back the steps of a command that scans or removes keys, while the script has such steps left. A removal
+     * also covers the Lua code that has led to it, which may compare the key with patterns.
      */
     private void refund(Reply reply, long stepsBefore) {
         Bytes name = line.bytesAt(0);
