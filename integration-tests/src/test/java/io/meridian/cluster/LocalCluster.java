@@ -66,7 +66,7 @@ public final class LocalCluster implements AutoCloseable {
     private final Map<String, UnaryOperator<String>> edits = new ConcurrentHashMap<>();
     private final TransportThreads peerThreads;
     private final EventLoops loops = EventLoops.start(THREADS);
-    private final Set<Set<String>> cutRegions = ConcurrentHashMap.newKeySet();
+    private final Set<Set<String>> cuts = ConcurrentHashMap.newKeySet();
     private volatile long oneWayNanos;
 
     private LocalCluster(ClusterPlan plan, Path folder) {
@@ -211,14 +211,16 @@ public final class LocalCluster implements AutoCloseable {
                 return TimeUnit.HOURS.toNanos(1);
             }
             if (region(from).equals(region(to))) {
-                return 0;
+                return isCut(from, to) ? TimeUnit.HOURS.toNanos(1) : 0;
             }
-            return (!cutRegions.isEmpty() && cutRegions.contains(Set.of(region(from), region(to))))
-                            || withoutWan.contains(from)
-                            || withoutWan.contains(to)
+            return isCut(region(from), region(to)) || withoutWan.contains(from) || withoutWan.contains(to)
                     ? TimeUnit.HOURS.toNanos(1)
                     : oneWayNanos;
         };
+    }
+
+    private boolean isCut(String one, String other) {
+        return !cuts.isEmpty() && !one.equals(other) && cuts.contains(Set.of(one, other));
     }
 
     private static String region(String node) {
@@ -305,9 +307,9 @@ public final class LocalCluster implements AutoCloseable {
         oneWayNanos = TimeUnit.MILLISECONDS.toNanos(millis) / 2;
     }
 
-    /** Holds back all further messages between two regions. */
-    public void cut(String region, String other) {
-        cutRegions.add(Set.of(region, other));
+    /** Holds back all further messages between two regions, or between two nodes of one region. */
+    public void cut(String one, String other) {
+        cuts.add(Set.of(one, other));
     }
 
     /** Holds back all further messages between a node and the others. Clients still reach it. */
@@ -322,7 +324,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Ends all cuts for new connections. The old ones stay stuck until one of their nodes restarts. */
     public void endCuts() {
-        cutRegions.clear();
+        cuts.clear();
         isolated.clear();
         withoutWan.clear();
     }
