@@ -39,7 +39,7 @@ public final class Rehearsal {
     private static final Duration PROGRESS_TIMEOUT = Duration.ofMinutes(3);
     private static final Duration POLL_PAUSE = Duration.ofMillis(250);
     private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(10);
-    private static final Duration SOAK_FAULT_INTERVAL = Duration.ofMinutes(5);
+    private static final Duration SOAK_FAULT_INTERVAL = Duration.ofMinutes(1);
     /** Longer than a restore and its checks, and shorter than the 24 minutes of a PHP session. */
     private static final Duration EXPIRY_HORIZON = Duration.ofMinutes(15);
 
