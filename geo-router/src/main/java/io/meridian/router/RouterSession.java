@@ -282,10 +282,6 @@ public final class RouterSession implements Session {
         });
     }
 
-    Frontend frontend() {
-        return login.frontend();
-    }
-
     ClientState clientState() {
         return clientState;
     }

@@ -7,7 +7,6 @@ import io.meridian.engine.notify.Effects;
 import io.meridian.router.acl.Credentials;
 import io.meridian.router.common.ClientState;
 import io.meridian.router.common.Environment;
-import io.meridian.router.common.Frontend;
 import io.meridian.router.peer.ClientIds;
 import io.meridian.router.peer.RemoteClients;
 import io.meridian.router.pubsub.NotificationFilter;
@@ -159,15 +158,9 @@ public final class Sessions {
         in(database).values().forEach(RouterSession::kill);
     }
 
-    /**
-     * Closes the connections of all Redis and HTTP clients, so that they choose a node again. Kafka clients choose by
-     * metadata.
-     */
+    /** Closes the connections of all clients, so that they choose a node again. */
     void disconnectAll() {
-        open.values().stream()
-                .filter(session -> session.frontend().equals(Frontend.RESP)
-                        || session.frontend().equals(Frontend.REST))
-                .forEach(RouterSession::disconnectSoon);
+        open.values().forEach(RouterSession::disconnectSoon);
     }
 
     /** Runs an action for each direct client with pub/sub subscriptions, on its event loop. */

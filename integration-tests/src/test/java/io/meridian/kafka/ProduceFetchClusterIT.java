@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -93,6 +94,39 @@ class ProduceFetchClusterIT {
             assertThat(remote.listOffsets(OffsetLookup.EARLIEST, 0, 2))
                     .extracting(found -> Errors.forCode(found.errorCode()))
                     .containsExactly(Errors.NONE, Errors.NOT_LEADER_OR_FOLLOWER);
+        }
+    }
+
+    /** Its fetches succeed there and find nothing, so it has no reason of its own to ask for metadata. */
+    @Test
+    void aConsumerLeavesANodeThatIsCutOff() throws Exception {
+        try (LocalCluster cluster = start(ClusterPlan.oneRegion(3))) {
+            String leader = cluster.awaitLeader("us");
+            String other = leader.equals("us-1") ? "us-2" : "us-1";
+            try (RawKafka raw = KafkaClients.of(cluster, other).raw();
+                    KafkaConsumer<String, String> consumer =
+                            KafkaClients.of(cluster, leader).consumer()) {
+                RawPartition partition = RawPartition.create(raw, Map.of("retention.ms", "-1"));
+                var _ = partition.produce(batchAt(1));
+                consumer.assign(List.of(new TopicPartition(partition.topic(), 0)));
+                assertThat(ProduceFetchIT.poll(consumer, 1)).hasSize(1);
+
+                cluster.isolate(leader);
+                // Until then, it would name the other brokers anyway.
+                Await.until(
+                        "the node has lost its connections",
+                        () -> cluster.plan().nodes().stream()
+                                .filter(node -> !node.equals(leader))
+                                .noneMatch(cluster.node(leader).store()::isConnected));
+                Await.until(
+                        "another node takes a record",
+                        () -> partition.produce(batchAt(2)).errorCode() == Errors.NONE.code());
+
+                assertThat(ProduceFetchIT.poll(consumer, 1).getFirst().offset()).isEqualTo(1);
+                try (Admin admin = KafkaClients.of(cluster, leader).admin()) {
+                    assertThat(admin.describeCluster().nodes().get()).hasSize(3);
+                }
+            }
         }
     }
 

@@ -45,7 +45,7 @@ public record Brokers(Broker self, List<Broker> all, List<Broker> leaders, List<
     private static final int REPLICAS_LISTED_MAX = 3;
 
     /**
-     * A node that is up and has an address.
+     * A node that may be up, and has an address.
      *
      * @param leads whether it leads the database's main group
      */
@@ -66,10 +66,14 @@ public record Brokers(Broker self, List<Broker> all, List<Broker> leaders, List<
         InetSocketAddress local = call.localAddress();
         addresses.putIfAbsent(self, new HostPort(local.getAddress().getHostAddress(), local.getPort()));
         List<Member> members = new ArrayList<>();
+        boolean isCutOff = node.router().cutOffDetector().reason().isPresent();
         addresses.forEach((id, address) -> {
             if (id.equals(self) || node.isConnected().test(id)) {
                 boolean hasReplica = group.filter(known -> known.isOn(id)).isPresent() && !topology.isLeaving(id);
                 members.add(new Member(address, hasReplica, id.name().equals(leader)));
+            } else if (isCutOff) {
+                // Clients forget unlisted brokers, and could then never leave. It may be down, so it gets no partition.
+                members.add(new Member(address, false, false));
             }
         });
         return of(Objects.requireNonNull(addresses.get(self)), addresses.values(), members);

@@ -70,7 +70,7 @@ final class HaproxyConfig {
                         .formatted(name, Casing.upper(name), bound));
         if (port == Member.KAFKA) {
             text.append(
-                    "    # Kafka clients would stay at a node that is cut off. Unlike a pop, their requests can be repeated.\n");
+                    "    # Kafka clients would wait long for a frozen node. Unlike a pop, their requests can be repeated.\n");
             text.append("    default-server on-marked-down shutdown-sessions\n");
         }
         nodes.forEach(
