@@ -12,6 +12,7 @@ import io.meridian.queue.common.QueueToken;
 import io.meridian.testkit.Await;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -67,7 +68,11 @@ final class GatewayClusterIT {
             String leader = cluster.awaitLeader("us");
             cluster.kill(leader.equals("us-1") ? "us-2" : "us-1");
             Await.until("the leader steps down", () -> cluster.leader("us").isEmpty());
-            publishDelayed(client(cluster, leader)).fails(503, "nothing was applied");
+            // The last node of a region counts as cut off, and closes its connections at growing intervals.
+            Await.retry("a request is answered", Duration.ofMinutes(1), () -> {
+                publishDelayed(client(cluster, leader)).fails(503, "nothing was applied");
+                return true;
+            });
         }
     }
 
