@@ -14,7 +14,10 @@ final class ExpectedLines extends Filter<ILoggingEvent> {
             // A node is unreachable; Meridian's transport logs that once, with the reason.
             "Fail to add a replicator, peer=",
             "Fail to add a learner replicator, peer=",
+            "Node {} start the learner replicator failed, peer=",
             "Node {} channel init failed, address=",
+            // A leader steps down before its first entry is committed; Meridian logs that, with the reason.
+            "Fail to run ConfigurationChangeDone, status:",
             // A leader probes for the end of a follower's log, which is normal Raft catch-up.
             "Node {} reject term_unmatched AppendEntriesRequest from",
             // A vote arrived after the election was decided.

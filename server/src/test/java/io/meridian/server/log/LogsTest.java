@@ -97,7 +97,9 @@ final class LogsTest {
     void routineRaftErrorsAreLoggedOnlyAtDebugLevel() {
         String log = logged(new LoggingSettings(LogLevel.WARN, LogFormat.TEXT));
 
-        assertThat(log).doesNotContain("add a learner", "replicator connection").contains("another of theirs");
+        assertThat(log)
+                .doesNotContain("learner", "replicator connection", "ConfigurationChangeDone")
+                .contains("another of theirs");
         assertThat(logged(new LoggingSettings(LogLevel.DEBUG, LogFormat.TEXT)))
                 .contains("Fail to add a learner replicator, peer=us-1", "replicator connection");
     }
@@ -210,6 +212,8 @@ final class LogsTest {
             context.getLogger("com.alipay.sofa.jraft.Some").warn("theirs at warn");
             Logger node = context.getLogger("com.alipay.sofa.jraft.core.NodeImpl");
             node.error("Fail to add a learner replicator, peer={}.", "us-1");
+            node.error("Node {} start the learner replicator failed, peer={}.", "us-2", "us-1");
+            node.error("Fail to run ConfigurationChangeDone, status: {}.", "Leader stepped down");
             node.error("another of theirs");
             for (int i = 0; i < 1_000; i++) {
                 context.getLogger(ScriptCommands.class.getPackageName() + ".Some")
