@@ -453,11 +453,12 @@ final class FollowingExportIT {
             assertThat(attempt(cluster, redis.url(), "--replace")).contains("either --save=FILE or --accept-loss");
             assertThat(attempt(cluster, redis.url(), "--replace", "--save", file + "/missing/folder"))
                     .startsWith("69 ")
-                    .contains("nothing was exported");
+                    .contains("there is no", "nothing was exported")
+                    .doesNotContain("--accept-loss");
             redis.run("ACL SETUSER default -psync");
             assertThat(attempt(cluster, redis.url(), "--replace", "--save", file))
                     .startsWith("69 ")
-                    .contains("NOPERM", "nothing was exported");
+                    .contains("NOPERM", "--accept-loss", "nothing was exported");
             redis.run("ACL SETUSER default +psync");
             assertThat(dataSet.of(redis.client())).isEqualTo(original);
 
@@ -470,6 +471,28 @@ final class FollowingExportIT {
             assertThat(attempt(List.of("import", file, "--into", into, "--flush")))
                     .startsWith("0 ");
             assertThat(dataSet.of(meridian)).isEqualTo(original);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aSignalDuringTheSaveLeavesTheRedisAsItIs() throws Exception {
+        Redis redis = servers.start();
+        redis.run("SET last copy");
+        assertThat(redis.run("CONFIG SET repl-diskless-sync yes repl-diskless-sync-delay 10"))
+                .isEqualTo("OK");
+        try (LocalCluster cluster = LocalCluster.start(ONE_NODE, folder)) {
+            String file = folder.resolve("old.rdb").toString();
+            List<String> args = argsOf(cluster, redis.url(), "--replace", "--save", file);
+            args.addFirst("admin");
+            ServerProcess export = NodeProcess.start(args, Map.of());
+            exports.add(export);
+            export.awaitLine(line -> line.contains("saving the keys"));
+
+            export.terminate();
+
+            assertEnds(export, ExitCode.UNAVAILABLE, "nothing was exported");
+            assertThat(redis.run("GET last")).isEqualTo("copy");
         }
     }
 

@@ -7,6 +7,7 @@ import io.meridian.control.operation.Outcome.State;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.store.files.FileErrors;
 import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -170,19 +171,28 @@ public final class FollowingExport {
         try (RedisSource source = new RedisSource(redis, true, clock);
                 RdbOutput file = new RdbOutput(path)) {
             source.copyTo(file.whole(), (bytes, total) -> {
-                requireTimeLeft(text);
+                requireNoSignal();
                 if (isReportDue()) {
                     progress.report(text, bytes, total);
                 }
             });
             file.finish();
         } catch (IOException failed) {
-            throw MigrationException.unavailable(
-                    text + " has failed: " + RedisLink.reasonOf(failed)
-                            + ". If the Redis forbids PSYNC, back it up in another way, and use --accept-loss instead of --save");
+            throw MigrationException.unavailable(text + " has failed: " + FileErrors.text(failed)
+                    + (failed instanceof RedisLink.RefusedException
+                            ? ". If the Redis forbids replication, back it up in another way, and use --accept-loss instead of --save"
+                            : ""));
         }
         isSaved = true;
         progress.report("saved the keys and functions of " + redis + " to " + path, 0, 0);
+        requireNoSignal();
+    }
+
+    /** Before the export has started, a signal means that the operator wants to keep the Redis as it is. */
+    private void requireNoSignal() {
+        if (cutoverNanos != null) {
+            throw MigrationException.unavailable("the command was stopped while it saved the keys of the Redis");
+        }
     }
 
     private boolean isReportDue() {

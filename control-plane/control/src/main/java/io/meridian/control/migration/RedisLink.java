@@ -66,6 +66,15 @@ final class RedisLink implements AutoCloseable {
     private int end;
     private long before;
 
+    /** The Redis has answered a command with an error. */
+    static final class RefusedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        RefusedException(String command, String error) {
+            super("it answered " + command + " with: " + error);
+        }
+    }
+
     private RedisLink(Socket plain, Socket socket, int timeoutMillis) throws IOException {
         this.plain = plain;
         this.socket = socket;
@@ -138,7 +147,7 @@ final class RedisLink implements AutoCloseable {
     Reply require(String... command) throws IOException {
         Reply reply = call(args(command));
         if (reply instanceof Reply.Failure refusal) {
-            throw new IOException("it answered " + command[0] + " with: " + refusal.line());
+            throw new RefusedException(command[0], refusal.line());
         }
         return reply;
     }

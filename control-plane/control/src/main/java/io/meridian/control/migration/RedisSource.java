@@ -128,7 +128,7 @@ final class RedisSource implements AutoCloseable {
     }
 
     private static IOException notReplicated(String answer) {
-        return new IOException("it answered PSYNC with: " + Printable.of(Bytes.of(answer.substring(1))));
+        return new RedisLink.RefusedException("PSYNC", Printable.of(Bytes.of(answer.substring(1))));
     }
 
     /** The next non-empty line; the source sends empty lines as keepalives. */
