@@ -272,7 +272,7 @@ public final class RouterSession implements Session {
      * Closes the connection after the replies in flight, which may hold popped elements, or else after a short wait.
      * Any thread may call it.
      */
-    void disconnectSoon() {
+    public void disconnectSoon() {
         loopContext.run(() -> {
             if (!isClosed) {
                 waits.abort();

@@ -12,7 +12,10 @@ import io.meridian.cluster.LocalCluster;
 import io.meridian.engine.topic.RaiseEpoch;
 import io.meridian.kafka.fetch.OffsetLookup;
 import io.meridian.testkit.Await;
+import java.io.UncheckedIOException;
+import java.nio.BufferUnderflowException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -21,7 +24,6 @@ import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -31,6 +33,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.TimestampType;
@@ -123,10 +127,29 @@ class ProduceFetchClusterIT {
                         () -> partition.produce(batchAt(2)).errorCode() == Errors.NONE.code());
 
                 assertThat(ProduceFetchIT.poll(consumer, 1).getFirst().offset()).isEqualTo(1);
-                try (Admin admin = KafkaClients.of(cluster, leader).admin()) {
-                    assertThat(admin.describeCluster().nodes().get()).hasSize(3);
+                Await.retry("the node lists all brokers", Duration.ofSeconds(30), () -> {
+                    try (RawKafka asker = KafkaClients.of(cluster, leader).raw()) {
+                        MetadataResponseData metadata =
+                                asker.call(new MetadataRequestData(), 12, MetadataResponseData.class);
+                        return metadata.brokers().size() == 3;
+                    }
+                });
+                // Each disconnect is a chance to leave, so they must not become rare.
+                for (int i = 0; i < 4; i++) {
+                    try (RawKafka stuck = KafkaClients.of(cluster, leader).raw()) {
+                        Await.until("a disconnect", Duration.ofSeconds(20), () -> !fetches(partition.through(stuck)));
+                    }
                 }
             }
+        }
+    }
+
+    private static boolean fetches(RawPartition partition) {
+        try {
+            assertThat(offsetsOf(partition.fetch(0))).containsExactly(0L);
+            return true;
+        } catch (UncheckedIOException | BufferUnderflowException _) {
+            return false;
         }
     }
 

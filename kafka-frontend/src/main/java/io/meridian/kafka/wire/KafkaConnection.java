@@ -83,6 +83,12 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
      */
     private static final long STALL_MILLIS = 15_000;
 
+    /**
+     * How long a node that is cut off keeps a new connection. It may be the last one of its region, so it names itself
+     * as the leader. A consumer that has asked it asks another broker only after a disconnect.
+     */
+    private static final long CUT_OFF_MILLIS = 4_000;
+
     private final NodeClock clock;
     private final PortContext port;
     private final Channel channel;
@@ -160,6 +166,19 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Conn
                 loop.clientBuffers().open(this::evict));
         port.counts().connected();
         startLoginDeadline();
+        if (isCutOff()) {
+            var _ = schedule(this::closeIfCutOff, CUT_OFF_MILLIS);
+        }
+    }
+
+    private boolean isCutOff() {
+        return port.node().router().cutOffDetector().reason().isPresent();
+    }
+
+    private void closeIfCutOff() {
+        if (channel.isActive() && isCutOff()) {
+            open().session.disconnectSoon();
+        }
     }
 
     private void startLoginDeadline() {
