@@ -9,6 +9,11 @@ import io.meridian.cluster.LocalCluster;
 import io.meridian.cluster.NodeProcess;
 import io.meridian.cluster.Operator;
 import io.meridian.cluster.Tenants;
+import io.meridian.control.migration.Exports;
+import io.meridian.control.migration.FollowingExport;
+import io.meridian.control.migration.RedisAddress.Pems;
+import io.meridian.control.migration.RedisDeployment;
+import io.meridian.control.operation.Outcome;
 import io.meridian.engine.testing.differential.Draw;
 import io.meridian.engine.testing.differential.Families;
 import io.meridian.migration.RedisServers.Redis;
@@ -16,15 +21,18 @@ import io.meridian.server.cli.AdminCommand;
 import io.meridian.server.node.ExitCode;
 import io.meridian.testkit.Await;
 import io.meridian.testkit.ServerProcess;
+import io.meridian.time.NodeClock;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -453,8 +461,15 @@ final class FollowingExportIT {
             assertThat(attempt(cluster, redis.url(), "--replace")).contains("either --save=FILE or --accept-loss");
             assertThat(attempt(cluster, redis.url(), "--replace", "--save", file + "/missing/folder"))
                     .startsWith("69 ")
-                    .contains("there is no", "nothing was exported")
+                    .contains("there is no " + file + "/missing", "nothing was exported")
+                    .doesNotContain("--accept-loss", ".partial");
+            // Enough for this test's client and the export's first connection.
+            redis.run("CONFIG SET maxclients 2");
+            assertThat(attempt(cluster, redis.url(), "--replace", "--save", file))
+                    .startsWith("69 ")
+                    .contains("max number of clients")
                     .doesNotContain("--accept-loss");
+            redis.run("CONFIG SET maxclients 100");
             redis.run("ACL SETUSER default -psync");
             assertThat(attempt(cluster, redis.url(), "--replace", "--save", file))
                     .startsWith("69 ")
@@ -494,6 +509,39 @@ final class FollowingExportIT {
             assertEnds(export, ExitCode.UNAVAILABLE, "nothing was exported");
             assertThat(redis.run("GET last")).isEqualTo("copy");
         }
+    }
+
+    @Test
+    @Tag("long")
+    void aSignalBeforeTheNodeAnswersLeavesTheRedisAsItIs() throws Exception {
+        Redis redis = servers.start();
+        redis.run("SET last copy");
+        try (LocalCluster cluster = LocalCluster.start(ONE_NODE, folder);
+                Operator operator = new Operator(cluster, SECRET)) {
+            FollowingExport.Plan plan = new FollowingExport.Plan(
+                    List.of(asked -> changes(operator, asked)),
+                    RedisDeployment.parse(redis.url(), Pems.NONE, Optional.empty()),
+                    true,
+                    Optional.empty(),
+                    Duration.ofSeconds(25));
+            FollowingExport export = new FollowingExport(plan, (_, _, _) -> {}, NodeClock.ofSystem());
+
+            export.finish();
+
+            assertThat(export.run().message()).contains("stopped before the export started", "nothing was exported");
+            assertThat(redis.run("GET last")).isEqualTo("copy");
+        }
+    }
+
+    private static Outcome changes(Operator operator, Map<String, String> asked) {
+        StringBuilder operation = new StringBuilder(Exports.CHANGES + "?database=default");
+        asked.forEach((name, value) -> operation.append("&" + name + "=" + value));
+        HttpResponse<String> answer = operator.post("us-1", operation.toString());
+        Outcome.State state = Arrays.stream(Outcome.State.values())
+                .filter(candidate -> candidate.httpStatus() == answer.statusCode())
+                .findFirst()
+                .orElseThrow();
+        return new Outcome(state, answer.body().strip());
     }
 
     @Test

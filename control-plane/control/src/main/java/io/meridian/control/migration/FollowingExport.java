@@ -104,7 +104,10 @@ public final class FollowingExport {
         this.reportedNanos = clock.nanos() - REPORT_INTERVAL_NANOS;
     }
 
-    /** Stops the export once the Redis has every write that has been acknowledged by now. */
+    /**
+     * Stops the export once the Redis has every write that has been acknowledged by now. An export that has not started
+     * yet leaves the Redis unchanged.
+     */
     public void finish() {
         cutoverNanos = clock.nanos();
     }
@@ -179,19 +182,18 @@ public final class FollowingExport {
             file.finish();
         } catch (IOException failed) {
             throw MigrationException.unavailable(text + " has failed: " + FileErrors.text(failed)
-                    + (failed instanceof RedisLink.RefusedException
+                    + (failed instanceof RedisLink.RefusedException refused && refused.isForbidden()
                             ? ". If the Redis forbids replication, back it up in another way, and use --accept-loss instead of --save"
                             : ""));
         }
         isSaved = true;
         progress.report("saved the keys and functions of " + redis + " to " + path, 0, 0);
-        requireNoSignal();
     }
 
     /** Before the export has started, a signal means that the operator wants to keep the Redis as it is. */
     private void requireNoSignal() {
         if (cutoverNanos != null) {
-            throw MigrationException.unavailable("the command was stopped while it saved the keys of the Redis");
+            throw MigrationException.unavailable("the command was stopped before the export started");
         }
     }
 
@@ -337,6 +339,7 @@ public final class FollowingExport {
                 // After the wait for the node, during which the applications may have returned.
                 target.verify();
                 if (!hasStarted) {
+                    requireNoSignal();
                     hasStarted = true;
                     roundNanos = clock.nanos();
                     progress.report(

@@ -13,6 +13,7 @@ import java.nio.ByteOrder;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -33,6 +34,9 @@ public final class RdbOutput implements Closeable {
     public RdbOutput(Path path) throws IOException {
         this.path = path;
         this.folder = Objects.requireNonNull(path.toAbsolutePath().getParent());
+        if (Files.notExists(folder)) {
+            throw new NoSuchFileException(folder.toString());
+        }
         this.partial = Files.createTempFile(folder, "export-", ".partial");
         partial.toFile().deleteOnExit();
         this.file = FileChannel.open(partial, StandardOpenOption.READ, StandardOpenOption.WRITE)

@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
@@ -69,9 +70,19 @@ final class RedisLink implements AutoCloseable {
     /** The Redis has answered a command with an error. */
     static final class RefusedException extends IOException {
         private static final long serialVersionUID = 1;
+        private static final Pattern FORBIDDEN =
+                Pattern.compile("NOPERM|unknown command|disabled|not (allowed|available|supported)");
+
+        private final boolean isForbidden;
 
         RefusedException(String command, String error) {
             super("it answered " + command + " with: " + error);
+            this.isForbidden = FORBIDDEN.matcher(error).find();
+        }
+
+        /** Whether an ACL or the provider forbids the command, so that a retry cannot help. */
+        boolean isForbidden() {
+            return isForbidden;
         }
     }
 
