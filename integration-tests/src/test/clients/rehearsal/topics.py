@@ -5,7 +5,7 @@ import sys
 import time
 from pathlib import Path
 
-from confluent_kafka import OFFSET_BEGINNING, Consumer, Producer, TopicPartition
+from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 
 TOPIC = "clicks"
@@ -63,10 +63,24 @@ def delivered(error, _):
     say("ack producer", now())
 
 
-def work():
+def create_topic():
+    """Unlike a producer or a consumer, the admin client does not retry after a disconnect."""
     admin = AdminClient(LOGIN)
-    admin.create_topics([NewTopic(TOPIC, PARTITIONS, 3)])[TOPIC].result()
-    del admin
+    while True:
+        try:
+            admin.create_topics([NewTopic(TOPIC, PARTITIONS, 3)])[TOPIC].result()
+            return
+        except KafkaException as failure:
+            error = failure.args[0]
+            if error.code() == KafkaError.TOPIC_ALREADY_EXISTS:
+                return
+            if error.code() != KafkaError._TRANSPORT:
+                raise
+            say("error", now(), error.str())
+
+
+def work():
+    create_topic()
     producer = Producer({**LOGIN, "enable.idempotence": True})
     consumer = Consumer(GROUP)
     consumer.subscribe([TOPIC])
