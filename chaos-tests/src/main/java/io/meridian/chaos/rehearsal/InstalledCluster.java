@@ -42,7 +42,9 @@ final class InstalledCluster implements AutoCloseable {
     private static final String PUBLIC_HOST = "127.0.2.100";
     private static final String SMALLEST_HEAP = "-Xmx512m";
     private static final int STOPPED_BY_SIGTERM = 143;
-    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    /** A wait may include a move of the largest database, on cores that the programs keep busy. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(15);
+
     private static final Duration POLL_PAUSE = Duration.ofMillis(500);
     private static final Pattern ASSIGNMENT = Pattern.compile("(?m)^([A-Z_]+)='?(.*?)'?$");
 
