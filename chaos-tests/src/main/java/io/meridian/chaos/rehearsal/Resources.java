@@ -19,10 +19,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 
-/** Samples of what each node holds during a soak test. They are also written to a CSV file. */
+/**
+ * Samples of what the nodes hold during a soak test. A CSV file gets each node's, but only their sums are judged,
+ * because databases and leaderships move between nodes.
+ */
 final class Resources {
     private static final int MIB = 1 << 20;
 
@@ -42,7 +43,7 @@ final class Resources {
 
     private final InstalledCluster cluster;
     private final Path file;
-    private final Map<Resource, Map<String, List<Long>>> samples = new EnumMap<>(Resource.class);
+    private final Map<Resource, List<Long>> samples = new EnumMap<>(Resource.class);
 
     Resources(InstalledCluster cluster, Path file) throws IOException {
         this.cluster = cluster;
@@ -50,6 +51,7 @@ final class Resources {
     }
 
     void sample() throws IOException {
+        Map<Resource, Long> sums = new EnumMap<>(Resource.class);
         for (String node : cluster.running()) {
             String metrics = cluster.admin().metrics(cluster.address(node, "ADMIN"));
             StringBuilder line = new StringBuilder(Instant.now() + "," + node);
@@ -61,27 +63,21 @@ final class Resources {
                             case DESCRIPTORS -> AdminPorts.sum(metrics, "process_files_open_files");
                             case DISK_MIB -> (double) bytesIn(cluster.dataOf(node)) / MIB;
                         };
-                samples.computeIfAbsent(resource, _ -> new TreeMap<>())
-                        .computeIfAbsent(node, _ -> new ArrayList<>())
-                        .add(value);
+                sums.merge(resource, value, Long::sum);
                 line.append(',').append(value);
             }
             Files.writeString(file, line + "\n", StandardOpenOption.APPEND);
         }
+        sums.forEach((resource, sum) ->
+                samples.computeIfAbsent(resource, _ -> new ArrayList<>()).add(sum));
     }
 
     /** One verdict for each resource. */
     Map<String, Verdict> judge() {
         Map<String, Verdict> verdicts = new LinkedHashMap<>();
-        samples.forEach((resource, nodes) -> {
-            List<Verdict> each = nodes.entrySet().stream()
-                    .map(node -> Plateau.judge(node.getKey(), node.getValue(), resource.slack))
-                    .toList();
-            String summary = each.stream()
-                    .map(verdict -> verdict instanceof Verdict.Holds(String medians) ? medians : "")
-                    .collect(Collectors.joining(", "));
-            verdicts.put("plateau of " + resource.name().toLowerCase(Locale.ROOT), Verdict.all(summary, each));
-        });
+        samples.forEach((resource, sums) -> verdicts.put(
+                "plateau of " + resource.name().toLowerCase(Locale.ROOT),
+                Plateau.judge("the sum of all nodes", sums, resource.slack)));
         return verdicts;
     }
 
