@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store;
 
+import io.meridian.engine.Threshold;
 import io.meridian.store.cold.ColdFolder;
 import io.meridian.store.common.StoreContext;
 import io.meridian.store.expiry.ActiveExpiry;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
 final class ReplicaScrub {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaScrub.class);
 
-    private static final long INTERVAL_NANOS = TimeUnit.HOURS.toNanos(1);
+    private static final Threshold INTERVAL_SECONDS = new Threshold("replica scrub seconds", 3_600, 5);
 
     /** The interval while the snapshot is sent again and again, which its damage would explain. */
     private static final long RESENT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -64,9 +65,13 @@ final class ReplicaScrub {
 
     /** Starts a check in the background if one is due. */
     void tick() {
-        if (clock.nanos() - endedNanos > (isResent() ? RESENT_NANOS : INTERVAL_NANOS)) {
+        if (clock.nanos() - endedNanos > (isResent() ? RESENT_NANOS : intervalNanos())) {
             start();
         }
+    }
+
+    private static long intervalNanos() {
+        return TimeUnit.SECONDS.toNanos(INTERVAL_SECONDS.get());
     }
 
     private boolean isResent() {
@@ -121,7 +126,7 @@ final class ReplicaScrub {
     private void checkColdFiles() {
         ColdFolder cold = replica.sleep().cold().folder();
         cold.ids().stream().takeWhile(_ -> isLive()).forEach(cold::scrub);
-        coldDueNanos = clock.nanos() + INTERVAL_NANOS;
+        coldDueNanos = clock.nanos() + intervalNanos();
     }
 
     /** An append or a compaction during a check looks like damage, but not twice at the same place. */
@@ -143,7 +148,7 @@ final class ReplicaScrub {
         }
         AtomicReference<@Nullable Boolean> isSaved = new AtomicReference<>();
         replica.snapshot(isSaved::set);
-        await(() -> isSaved.get() != null, INTERVAL_NANOS);
+        await(() -> isSaved.get() != null, TimeUnit.SECONDS.toNanos(INTERVAL_SECONDS.standard()));
         if (dropsLog && Boolean.TRUE.equals(isSaved.get()) && isLive()) {
             await(retention.dropDamagedLog(), STEP_NANOS);
         }

@@ -5,6 +5,7 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.budget.Use;
 import io.meridian.engine.cold.ColdValueException;
 import io.meridian.engine.cold.ValueVersion;
@@ -47,13 +48,13 @@ final class OpenIndex {
     /** After this time an index lets the others have a turn. */
     private static final long TURN_NANOS = 200_000_000;
 
-    private static final long COMMIT_NANOS = 5_000_000_000L;
+    private static final Threshold COMMIT_MILLIS = new Threshold("index commit millis", 5_000, 500);
 
     /**
      * Limit (search): Backlog of an index | What it indexes in a second, from {BACKLOG_MIN} to {BACKLOG_MAX} documents,
      * and {BACKLOG_MIN} while the node's memory budget is used up | The database's writes to this node wait
      */
-    private static final int BACKLOG_MAX = 8_192;
+    private static final Threshold BACKLOG_MAX = new Threshold("index backlog documents", 8_192, 16);
 
     private static final int BACKLOG_MIN = 500;
 
@@ -126,7 +127,7 @@ final class OpenIndex {
     private boolean isApplying;
     private long sliceNanos;
     private long sliceSteps;
-    private volatile long backlogMax = BACKLOG_MAX;
+    private volatile long backlogMax = BACKLOG_MAX.get();
     private volatile long committedBytes;
     private long quotaBytes;
     private long committedNanos;
@@ -383,7 +384,8 @@ final class OpenIndex {
     private void measure() {
         double seconds = (node.nanoTime().getAsLong() - sliceNanos) / 1e9;
         if (sliceSteps >= MEASURED_STEPS_MIN || seconds > 1) {
-            backlogMax = Math.clamp((long) (sliceSteps / seconds), BACKLOG_MIN, BACKLOG_MAX);
+            int max = BACKLOG_MAX.get();
+            backlogMax = Math.clamp((long) (sliceSteps / seconds), Math.min(BACKLOG_MIN, max), max);
         }
     }
 
@@ -536,7 +538,7 @@ final class OpenIndex {
 
     private void commitIfDue(IndexFiles open) throws IOException {
         long nowNanos = node.nanoTime().getAsLong();
-        if (nowNanos - committedNanos > COMMIT_NANOS) {
+        if (nowNanos - committedNanos > COMMIT_MILLIS.get() * 1_000_000L) {
             committedNanos = nowNanos;
             open.mergeIfDue();
             open.commit();

@@ -243,7 +243,7 @@ public final class ForwardService extends ForwardingGrpc.ForwardingImplBase {
 
         private List<CommandBatch.Item> items(BatchRequest request) {
             int size = request.getWriteCount() + request.getReadsCount();
-            if (size < 0 || size > 2 * CommandBatch.COMMANDS_MAX) {
+            if (size < 0 || size > 2 * CommandBatch.COMMANDS_MAX.standard()) {
                 throw new CorruptBytesException("a batch of " + size + " commands");
             }
             List<CommandBatch.Item> items = new ArrayList<>(size);

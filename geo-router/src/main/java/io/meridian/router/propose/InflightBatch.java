@@ -187,6 +187,7 @@ final class InflightBatch {
      * when the leader is another node.
      */
     boolean isFullFor(int size) {
-        return batch.size() >= CommandBatch.COMMANDS_MAX || (batch.size() > 0 && bytes + size > CommandBatch.BYTES_MAX);
+        return batch.size() >= CommandBatch.COMMANDS_MAX.get()
+                || (batch.size() > 0 && bytes + size > CommandBatch.BYTES_MAX.get());
     }
 }

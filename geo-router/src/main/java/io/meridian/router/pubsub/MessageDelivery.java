@@ -5,6 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.Glob;
 import io.meridian.engine.Reply;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.budget.Use;
 import io.meridian.engine.command.Session.PubSub.Kind;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MessageDelivery {
     /** The work units of one slice: well under a millisecond. A pattern costs one, and more for a long channel. */
-    private static final long SLICE_WORK = 4_096;
+    private static final Threshold SLICE_WORK = new Threshold("pattern work per slice", 4_096, 2);
 
     /** The pause between two slices of a created database. */
     private static final long CREATED_PAUSE_MILLIS = 1;
@@ -171,7 +172,7 @@ final class MessageDelivery {
     private void resume(int database, Patterns patterns) {
         patterns.work = 0;
         for (Waiting first = patterns.backlog.peek(); first != null; first = patterns.backlog.peek()) {
-            if (patterns.work >= SLICE_WORK || !proceed(patterns, first.message(), first.toAllPatterns())) {
+            if (patterns.work >= SLICE_WORK.get() || !proceed(patterns, first.message(), first.toAllPatterns())) {
                 resumeLater(database, patterns);
                 return;
             }
@@ -194,7 +195,7 @@ final class MessageDelivery {
         // Pushed afterwards: a push may disconnect a slow client, which removes its patterns.
         List<Runnable> pushes = new ArrayList<>();
         for (Map.Entry<Channel, Pattern> one : (from == null ? patterns.all : patterns.all.tailMap(from)).entrySet()) {
-            if (patterns.work >= SLICE_WORK) {
+            if (patterns.work >= SLICE_WORK.get()) {
                 patterns.next = one.getKey();
                 break;
             }

@@ -14,7 +14,7 @@ final class OwnWrites {
 
     static final long BYTES = 8L * COUNT + 64;
     /** The spacing between the numbers of consecutive batches, which exceeds the positions in a batch. */
-    private static final long BATCH_STRIDE = 2L * CommandBatch.COMMANDS_MAX;
+    private static final long BATCH_STRIDE = 2L * CommandBatch.COMMANDS_MAX.standard();
 
     // A ring buffer of increasing numbers, one per write.
     private final long[] latest = new long[COUNT];

@@ -125,9 +125,9 @@ final class BackupWriter {
     private int putSnapshot(Backup.Names names, InputStream snapshot, long total) throws IOException {
         int parts = 0;
         long done = 0;
-        for (byte[] part = snapshot.readNBytes(GroupFiles.FILE_BYTES);
+        for (byte[] part = snapshot.readNBytes(GroupFiles.FILE_BYTES.get());
                 part.length > 0;
-                part = snapshot.readNBytes(GroupFiles.FILE_BYTES)) {
+                part = snapshot.readNBytes(GroupFiles.FILE_BYTES.get())) {
             progressListener.report("sending the snapshot", Math.min(done, total), total);
             put(names.snapshot(parts++), Bytes.of(part));
             done += part.length;
@@ -161,7 +161,7 @@ final class BackupWriter {
                 long left = file.bytes();
                 for (String part : file.parts(names.incarnation())) {
                     put(part, nextPart(in, left));
-                    left -= GroupFiles.FILE_BYTES;
+                    left -= GroupFiles.FILE_BYTES.get();
                 }
                 if (in.read() >= 0) {
                     throw new IOException("the file " + file.name() + " is longer than it was");
@@ -229,7 +229,7 @@ final class BackupWriter {
     }
 
     private static Bytes nextPart(InputStream in, long leftBytes) throws IOException {
-        byte[] part = new byte[(int) Math.min(GroupFiles.FILE_BYTES, leftBytes)];
+        byte[] part = new byte[(int) Math.min(GroupFiles.FILE_BYTES.get(), leftBytes)];
         if (in.readNBytes(part, 0, part.length) < part.length) {
             throw new IOException("a file of the snapshot is shorter than it was");
         }

@@ -34,7 +34,7 @@ final class EntryPack {
     }
 
     boolean isFull() {
-        return out.length() >= GroupFiles.FILE_BYTES;
+        return out.length() >= GroupFiles.FILE_BYTES.get();
     }
 
     Bytes bytes() {

@@ -2,6 +2,7 @@
 package io.meridian.store.backup;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Threshold;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -43,7 +44,7 @@ public final class GroupFiles {
      *
      * <p>The approximate size of a file: few requests for a large state, and little memory for each.
      */
-    static final int FILE_BYTES = 8 << 20;
+    static final Threshold FILE_BYTES = new Threshold("backup file bytes", 8 << 20, 16 << 10);
 
     private static final long MAGIC = 0x4d4552494442414bL;
     private static final byte FORMAT = 1;

@@ -308,7 +308,7 @@ public final class RecoveredSleepers implements SleepFile.Source, Closeable {
 
     private void spill(GroupState state, int database) {
         Residency.Departure departure = state.residency().beginSleep(database);
-        if (departure == null || departure.bytes() < Residency.SLEEP_BYTES_MIN) {
+        if (departure == null || departure.bytes() < Residency.SLEEP_BYTES_MIN.get()) {
             return;
         }
         SleepingKeys unchanged = departure.file();

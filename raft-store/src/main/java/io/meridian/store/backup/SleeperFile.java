@@ -60,7 +60,7 @@ record SleeperFile(String name, String uploader, long bytes) {
     }
 
     List<String> parts(long incarnation) {
-        return LongStream.range(0, Math.ceilDiv(bytes, GroupFiles.FILE_BYTES))
+        return LongStream.range(0, Math.ceilDiv(bytes, GroupFiles.FILE_BYTES.get()))
                 .mapToObj(part -> GroupFiles.folderOf(incarnation) + FOLDER + stem() + "-" + part)
                 .toList();
     }

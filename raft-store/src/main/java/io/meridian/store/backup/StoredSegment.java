@@ -142,8 +142,9 @@ public record StoredSegment(int database, List<Upload> uploads) {
         List<Piece> pieces = new ArrayList<>();
         String name = nameOf(uploads.get(upload));
         long end = uploads.get(upload).isHole() ? 0 : uploads.get(upload).upTo.length();
-        for (long at = before(upload).length(); at < end; at += GroupFiles.FILE_BYTES) {
-            pieces.add(new Piece(name + "-" + pieces.size(), at, (int) Math.min(GroupFiles.FILE_BYTES, end - at)));
+        for (long at = before(upload).length(); at < end; at += GroupFiles.FILE_BYTES.get()) {
+            pieces.add(
+                    new Piece(name + "-" + pieces.size(), at, (int) Math.min(GroupFiles.FILE_BYTES.get(), end - at)));
         }
         return pieces;
     }

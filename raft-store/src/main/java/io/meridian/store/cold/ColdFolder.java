@@ -2,6 +2,7 @@
 package io.meridian.store.cold;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.cold.ColdRecord;
 import io.meridian.engine.cold.ColdValueException;
 import io.meridian.engine.value.ValueTypes;
@@ -42,12 +43,13 @@ import org.slf4j.LoggerFactory;
 public final class ColdFolder {
     private static final Logger LOG = LoggerFactory.getLogger(ColdFolder.class);
 
-    private static final long FILE_BYTES_MAX = 128L << 20;
+    private static final Threshold FILE_BYTES_MAX = new Threshold("cold file bytes", 128 << 20, 4 << 10);
 
-    /** Each snapshot ends a file, so those below this size are merged once there are more than the next constant. */
-    private static final long SMALL_FILE_BYTES = FILE_BYTES_MAX / 32;
+    /** A file is small below the full size divided by this. */
+    private static final int SMALL_DIVISOR = 32;
 
-    private static final int SMALL_FILES_MAX = 16;
+    /** Each snapshot ends a file, so small ones are merged once there are more than this. */
+    private static final Threshold SMALL_FILES_MAX = new Threshold("small cold files", 16, 2);
 
     /** The bytes written between two syncs. One sync of a whole file would stall the log's syncs behind it. */
     private static final long SYNC_BYTES = 8L << 20;
@@ -218,7 +220,7 @@ public final class ColdFolder {
     /** See {@code ColdStorage.append}. */
     public synchronized List<ColdRecord> append(List<Bytes> values) throws IOException {
         File file = active;
-        if (file == null || file.isSuspect || file.bytes >= FILE_BYTES_MAX) {
+        if (file == null || file.isSuspect || file.bytes >= FILE_BYTES_MAX.get()) {
             Files.createDirectories(directory);
             file = new File(ids.getAsLong());
             files.put(file.id, file);
@@ -387,14 +389,15 @@ public final class ColdFolder {
                 .map(file -> new Used(file, file.bytes, liveBytes.getOrDefault(file.id, 0L), file.isSuspect))
                 .sorted(Comparator.comparingDouble(one -> one.isSuspect ? 0 : (double) one.liveBytes / one.bytes))
                 .toList();
+        long smallBytes = FILE_BYTES_MAX.get() / SMALL_DIVISOR;
         boolean mergesSmall =
-                used.stream().filter(one -> one.bytes < SMALL_FILE_BYTES).count() > SMALL_FILES_MAX;
+                used.stream().filter(one -> one.bytes < smallBytes).count() > SMALL_FILES_MAX.get();
         Set<Long> chosen = new TreeSet<>();
         long copiedBytes = 0;
         for (Used one : used) {
             boolean isWasteful = room.isDiskLow()
                     ? one.liveBytes < one.bytes - one.bytes / 8
-                    : one.bytes < SMALL_FILE_BYTES ? mergesSmall : one.liveBytes < one.bytes / 2;
+                    : one.bytes < smallBytes ? mergesSmall : one.liveBytes < one.bytes / 2;
             if ((one.isSuspect || isWasteful)
                     && copiedBytes + one.liveBytes <= (one.file.isSaved ? room.savedBytes() : room.bytes())) {
                 copiedBytes += one.liveBytes;

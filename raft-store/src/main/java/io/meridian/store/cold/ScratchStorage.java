@@ -83,7 +83,7 @@ public final class ScratchStorage implements ColdStorage, Closeable {
         try {
             while (applied.coldValues().spillableBytes() > 0 && !hasRoom.test(applied.residentBytes() + neededBytes)) {
                 Spiller spiller = new Spiller(new LockedState.Private(applied), folder());
-                if (!spiller.spill(Spill.BYTES_MAX)) {
+                if (!spiller.spill(Spill.BYTES_MAX.get())) {
                     return;
                 }
                 if (folder().bytes() > compactedBytes + Math.max(compactedBytes / 2, COMPACTION_BYTES_MIN)) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.common;
 
+import io.meridian.engine.Threshold;
+
 /**
  * The limits and timeouts of a node's replicas.
  *
@@ -31,6 +33,8 @@ public record StoreTuning(
      */
     private static final int ENTRIES_IN_FLIGHT_MAX = 2;
 
+    private static final Threshold WAITING_BYTES = new Threshold("admitted bytes", 96 << 20, 4 << 10);
+
     private static final long MIB = 1L << 20;
 
     public StoreTuning {
@@ -51,7 +55,7 @@ public record StoreTuning(
         return new StoreTuning(
                 electionTimeoutMillis,
                 ENTRIES_IN_FLIGHT_MAX,
-                96 * MIB,
+                WAITING_BYTES.get(),
                 15_000,
                 5_000,
                 snapshots,

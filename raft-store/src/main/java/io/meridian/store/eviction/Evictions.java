@@ -2,6 +2,7 @@
 package io.meridian.store.eviction;
 
 import io.meridian.engine.FeatureLevels;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.cold.LoadBudget;
 import io.meridian.engine.entry.CommandBatch;
@@ -42,7 +43,7 @@ public final class Evictions {
      *
      * <p>Evicting this many small keys takes milliseconds.
      */
-    private static final int KEYS_MAX = 4_096;
+    private static final Threshold KEYS_MAX = new Threshold("evicted keys per entry", 4_096, 4);
 
     /** At most a database's limit divided by this is kept free for retries of refused commands. */
     private static final int KEPT_FREE_DIVISOR = 2;
@@ -180,7 +181,7 @@ public final class Evictions {
         // A database that has just fallen asleep wakes with this entry, and evicts with the next.
         boolean isAsleep = group.residency().stubOf(database) != null;
         if (canEvict && missing > 0 && !isAsleep) {
-            Victims victims = group.victims(database, policy, missing, KEYS_MAX, random.nextLong());
+            Victims victims = group.victims(database, policy, missing, KEYS_MAX.get(), random.nextLong());
             for (Victims.Numbered numbered : victims.keys()) {
                 sections.add(new Section.Evict(database, numbered.number(), group.version(), numbered.keys()));
             }

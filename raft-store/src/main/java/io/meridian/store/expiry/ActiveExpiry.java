@@ -2,6 +2,7 @@
 package io.meridian.store.expiry;
 
 import io.meridian.engine.FeatureLevels;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.entry.Section;
 import io.meridian.store.propose.Batcher;
@@ -14,7 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** Removes expired keys by proposing Expire entries while this replica leads, like Redis' active expiry cycle. */
 public final class ActiveExpiry {
     /** Removing this many keys takes about a millisecond. */
-    private static final int KEYS_MAX = 1_000;
+    private static final Threshold KEYS_MAX = new Threshold("expired keys per entry", 1_000, 2);
 
     private static final int DATABASES_MAX = 256;
 
@@ -22,7 +23,7 @@ public final class ActiveExpiry {
      * Serves wherever any entry will do. Below feature level 3 it removes expired keys of all databases; from then on
      * the leader logs it without naming any, so that none wakes.
      */
-    public static final Section EXPIRE = new Section.Expire(KEYS_MAX);
+    public static final Section EXPIRE = new Section.Expire(KEYS_MAX.standard());
 
     private final Batcher batcher;
     private final AppliedState state;
@@ -38,7 +39,7 @@ public final class ActiveExpiry {
 
     /** A section that removes expired keys of this database. */
     public static Section sectionFor(int database, int groupLevel) {
-        return groupLevel < FeatureLevels.LEVEL_3 ? EXPIRE : new Section.ExpireIn(KEYS_MAX, List.of(database));
+        return groupLevel < FeatureLevels.LEVEL_3 ? EXPIRE : new Section.ExpireIn(KEYS_MAX.get(), List.of(database));
     }
 
     /**
@@ -64,7 +65,7 @@ public final class ActiveExpiry {
             return Optional.of(EXPIRE);
         }
         List<Integer> due = group.activeExpiry().dueDatabases(millis, DATABASES_MAX);
-        return due.isEmpty() ? Optional.empty() : Optional.of(new Section.ExpireIn(KEYS_MAX, due));
+        return due.isEmpty() ? Optional.empty() : Optional.of(new Section.ExpireIn(KEYS_MAX.get(), due));
     }
 
     private void expireUntil(long millis, Optional<Section> section) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.log;
 
+import io.meridian.engine.Threshold;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,7 +43,7 @@ public final class SegmentLog implements Closeable {
      *
      * <p>Space is reclaimed in whole segments, and a new one costs four syncs.
      */
-    private static final int SEGMENT_BYTES = 16 << 20;
+    private static final Threshold SEGMENT_BYTES = new Threshold("log segment bytes", 16 << 20, 16 << 10);
 
     private static final Logger LOG = LoggerFactory.getLogger(SegmentLog.class);
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -119,7 +120,7 @@ public final class SegmentLog implements Closeable {
                 task -> Thread.ofPlatform().daemon().name("meridian-store-log").start(task);
         LogDisk disk = LogFolder.open(folder, shouldRetry);
         try {
-            return open(disk, SEGMENT_BYTES, remover, onRaftEntry);
+            return open(disk, SEGMENT_BYTES.get(), remover, onRaftEntry);
         } catch (IOException unusable) {
             disk.close();
             throw unusable;
@@ -178,7 +179,7 @@ public final class SegmentLog implements Closeable {
                 segments.add(SegmentScan.read(disk, listed, manifest.firstIndex(), _ -> {}));
             }
             SegmentLog log = new SegmentLog(
-                    disk, SEGMENT_BYTES, Runnable::run, new Contents(manifest.firstIndex(), segments), manifest);
+                    disk, SEGMENT_BYTES.get(), Runnable::run, new Contents(manifest.firstIndex(), segments), manifest);
             return new Extent(
                     log.firstIndex(),
                     log.lastIndex(),

@@ -2,6 +2,7 @@
 package io.meridian.store.logstorage;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
+import io.meridian.engine.Threshold;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,7 @@ final class LogTail {
     /** About what a leader writes during the round trips to a remote region, at a few thousand entries per second. */
     static final int ENTRIES_MAX = 1_024;
     /** The most bytes cached, not counting the last entry. */
-    private static final long BYTES_MAX = 2 << 20;
+    private static final Threshold BYTES_MAX = new Threshold("log tail bytes", 2 << 20, 256);
 
     // A ring: entry i is at i modulo the length, and all entries from first to last are present.
     private final @Nullable LogEntry[] entries = new @Nullable LogEntry[ENTRIES_MAX];
@@ -66,7 +67,7 @@ final class LogTail {
             last = index;
             entries[(int) (index % ENTRIES_MAX)] = entry;
             bytes += sizeOf(entry);
-            while (first < last && bytes - sizeOf(entry) > BYTES_MAX) {
+            while (first < last && bytes - sizeOf(entry) > BYTES_MAX.get()) {
                 evictFirst();
             }
         }

@@ -113,7 +113,8 @@ public final class AdmissionQueue {
     }
 
     private static boolean isShort(PendingBatch waiting) {
-        return waiting.bytes <= CommandBatch.BYTES_MAX;
+        // The standard value, because clients of a full disk see this limit.
+        return waiting.bytes <= CommandBatch.BYTES_MAX.standard();
     }
 
     /** The oldest queued batch; null if the queue is empty. */

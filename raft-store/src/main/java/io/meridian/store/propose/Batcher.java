@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.propose;
 
+import io.meridian.engine.Threshold;
 import io.meridian.engine.entry.CommandBatch;
 import io.meridian.engine.entry.CommandBatch.Outcome;
 import io.meridian.engine.entry.Section;
@@ -37,7 +38,7 @@ public final class Batcher {
      * With this many commands, an entry's fixed cost is small, and replicating it while more are read gains more than
      * waiting for them: about a tenth, for 50 clients with pipelines of 16.
      */
-    static final int ENOUGH_COMMANDS = 256;
+    static final Threshold ENOUGH_COMMANDS = new Threshold("commands for a second entry", 256, 2);
 
     /** The parts of its replica that the batcher needs. */
     public interface Log {
@@ -387,8 +388,8 @@ public final class Batcher {
         boolean isLinger = opening == null
                 && first != null
                 && !first.isReadOnly()
-                && admission.queuedCommands() < ENOUGH_COMMANDS
-                && 2 * admission.queuedBytes() <= CommandBatch.BYTES_MAX;
+                && admission.queuedCommands() < ENOUGH_COMMANDS.get()
+                && 2 * admission.queuedBytes() <= CommandBatch.BYTES_MAX.get();
         return isLinger ? linger.waitNanos(admission.queuedCommands(), nodeClock.nanos()) : 0;
     }
 
@@ -413,7 +414,7 @@ public final class Batcher {
     private boolean isWorthAnotherEntry() {
         Proposal last = inFlight.getLast();
         return inFlight.size() < tuning.entriesInFlightMax()
-                && admission.queuedCommands() >= Math.min(last.commands, ENOUGH_COMMANDS)
+                && admission.queuedCommands() >= Math.min(last.commands, ENOUGH_COMMANDS.get())
                 && last.evictsFor == null
                 && !last.mayBeRefused;
     }

@@ -122,8 +122,8 @@ public final class Proposal implements Closure {
     /** Whether another batch fits into the entry. The first one always does. */
     boolean hasRoomFor(PendingBatch waiting) {
         return batches.isEmpty()
-                || (commands + waiting.batch.size() <= CommandBatch.COMMANDS_MAX
-                        && bytes + waiting.bytes <= CommandBatch.BYTES_MAX);
+                || (commands + waiting.batch.size() <= CommandBatch.COMMANDS_MAX.get()
+                        && bytes + waiting.bytes <= CommandBatch.BYTES_MAX.get());
     }
 
     public void add(PendingBatch waiting) {

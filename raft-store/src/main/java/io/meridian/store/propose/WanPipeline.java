@@ -34,7 +34,7 @@ public final class WanPipeline {
 
     /** How long the queued commands should wait for more, in nanoseconds; 0 to propose now. */
     long waitNanos(int queuedCommands, long sinceLastNanos) {
-        return queuedCommands >= CommandBatch.COMMANDS_MAX
+        return queuedCommands >= CommandBatch.COMMANDS_MAX.get()
                 ? 0
                 : Math.max(0, Math.max(INTERVAL_NANOS_MIN, entryNanos / PACED_ENTRIES) - sinceLastNanos);
     }

@@ -130,7 +130,7 @@ public final class RestoredReplica {
             OutputStream out = new CheckedOutputStream(Channels.newOutputStream(file), checksum);
             boolean more = true;
             while (more) {
-                more = cursor.take(SnapshotCursor.BLOCK_BYTES);
+                more = cursor.take(SnapshotCursor.SLICE_BYTES.get());
                 cursor.write(block -> append(out, block));
             }
             file.force(true);

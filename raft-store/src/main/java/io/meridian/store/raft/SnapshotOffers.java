@@ -115,7 +115,7 @@ public final class SnapshotOffers {
     }
 
     private static ByteString chunkOf(FileChannel file, long offset) throws IOException {
-        ByteBuffer data = ByteBuffer.allocate(Math.clamp(file.size() - offset, 0, SleepFileSource.CHUNK_BYTES));
+        ByteBuffer data = ByteBuffer.allocate(Math.clamp(file.size() - offset, 0, SleepFileSource.CHUNK_BYTES.get()));
         while (data.hasRemaining()) {
             if (file.read(data, offset + data.position()) < 0) {
                 throw new IOException("its file has become shorter");

@@ -134,8 +134,9 @@ public final class SnapshotRecovery {
     }
 
     private void fetchFrom(String peer) {
-        ManagedChannel channel =
-                context.channels().open(peer, 2 * SleepFileSource.CHUNK_BYTES).orElse(null);
+        ManagedChannel channel = context.channels()
+                .open(peer, 2 * SleepFileSource.CHUNK_BYTES.standard())
+                .orElse(null);
         if (channel == null) {
             return;
         }
@@ -177,7 +178,7 @@ public final class SnapshotRecovery {
                 .setMinIndex(state.visibleIndex());
         FileFetcher<SnapshotChunk> fetcher = FileFetcher.sequential(
                 context.clock(),
-                SleepFileSource.CHUNK_BYTES,
+                SleepFileSource.CHUNK_BYTES.get(),
                 sleep::isStopped,
                 chunk -> Broadcast.unary(reply -> StorePeerGrpc.newStub(channel)
                         .withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS)

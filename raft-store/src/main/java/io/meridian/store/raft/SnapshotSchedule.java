@@ -3,6 +3,7 @@ package io.meridian.store.raft;
 
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.store.common.SnapshotCadence;
 import io.meridian.store.files.DiskSpace;
@@ -47,7 +48,7 @@ public final class SnapshotSchedule {
     private static final long WALK_RETRY_MILLIS = 2;
 
     /** The least time between a snapshot and the next one that only records sleeping databases. */
-    private static final long SLEPT_MILLIS = 30_000;
+    private static final Threshold SLEPT_MILLIS = new Threshold("millis until a snapshot of sleepers", 30_000, 1_000);
 
     private static final long REMOVED_BYTES_MIN = 1 << 20;
 
@@ -190,7 +191,7 @@ public final class SnapshotSchedule {
         }
         return isSleepUrgent
                 || needsSpace()
-                || sinceMillis() > (bytes >= state.memoryBytes() / 4 ? SLEPT_MILLIS : cadence.intervalMillis());
+                || sinceMillis() > (bytes >= state.memoryBytes() / 4 ? SLEPT_MILLIS.get() : cadence.intervalMillis());
     }
 
     /** Has the databases that are asleep now recorded in a snapshot without delay. */

@@ -62,7 +62,7 @@ final class BatchScan {
                     runEnd = at;
                 }
                 at = at.after(batch);
-                if (at.position() - indexed >= SparseIndex.INTERVAL_BYTES) {
+                if (at.position() - indexed >= SparseIndex.INTERVAL_BYTES.get()) {
                     passed.add(at);
                     indexed = at.position();
                 }

@@ -2,6 +2,7 @@
 package io.meridian.store.segment;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.segment.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,7 +16,7 @@ final class GapFiller {
     private static final int CHUNK_BYTES = 1 << 20;
 
     /** Larger, because each chunk from another region costs a round trip. */
-    private static final int COPY_BYTES = 4 << 20;
+    private static final Threshold COPY_BYTES = new Threshold("segment copy bytes", 4 << 20, 2 << 10);
 
     private final SegmentFiles files;
 
@@ -75,7 +76,7 @@ final class GapFiller {
     /** Writes in place: nothing reads a missing range, and the applier writes only beyond it. */
     private void copy(SegmentFolder.Source source, SegmentFile file, Extent gap) throws IOException {
         for (long at = gap.start().position(); at < gap.end().position(); ) {
-            int wanted = (int) Math.min(COPY_BYTES, gap.end().position() - at);
+            int wanted = (int) Math.min(COPY_BYTES.get(), gap.end().position() - at);
             Bytes chunk = source.read(at, wanted);
             if (chunk.isEmpty() || chunk.length() > wanted) {
                 throw new IOException("the source of " + file.fileName() + " has returned " + chunk.length()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.segment;
 
+import io.meridian.engine.Threshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -11,7 +12,7 @@ import java.util.function.Predicate;
  */
 final class SparseIndex {
     /** The least distance between two checkpoints. A read scans about this much beyond what it returns. */
-    static final int INTERVAL_BYTES = 128 << 10;
+    static final Threshold INTERVAL_BYTES = new Threshold("segment checkpoint bytes", 128 << 10, 256);
 
     private static final int CURSORS_MAX = 4;
 
@@ -23,7 +24,7 @@ final class SparseIndex {
     void add(Checkpoint checkpoint) {
         int at = count(other -> !checkpoint.isBefore(other));
         long previous = at == 0 ? 0 : checkpoints.get(at - 1).position();
-        if (checkpoint.position() - previous >= INTERVAL_BYTES) {
+        if (checkpoint.position() - previous >= INTERVAL_BYTES.get()) {
             checkpoints.add(at, checkpoint);
         }
     }

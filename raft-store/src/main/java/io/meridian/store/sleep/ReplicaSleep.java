@@ -222,7 +222,7 @@ public final class ReplicaSleep implements Residency.Host {
     }
 
     private boolean maySleepWith(int database, long bytes) {
-        return bytes >= Residency.SLEEP_BYTES_MIN && bytes <= sleepBytesMax(database);
+        return bytes >= Residency.SLEEP_BYTES_MIN.get() && bytes <= sleepBytesMax(database);
     }
 
     /** The stubs of all sleeping databases, in ascending order of id. */
@@ -418,7 +418,7 @@ public final class ReplicaSleep implements Residency.Host {
     public void sleepIfNoRoom(GroupState loading, int database) {
         long bytes = loading.memoryBytes(database);
         // The state that is being replaced still counts, so both fit meanwhile.
-        if (bytes < Residency.SLEEP_BYTES_MIN
+        if (bytes < Residency.SLEEP_BYTES_MIN.get()
                 || bytes > sleepBytesMax(database)
                 || !node.exceedsLimit(loading.residentBytes() + bytes)) {
             return;

@@ -43,7 +43,8 @@ public record SleepFileClient(StoreContext context, Supplier<Membership> members
     @Override
     public boolean fetch(String peer, SleepingKeys stub, Consumer<Bytes> out) {
         String group = members.get().group();
-        ManagedChannel channel = context.channels().open(peer, 2 * CHUNK_BYTES).orElse(null);
+        ManagedChannel channel =
+                context.channels().open(peer, 2 * CHUNK_BYTES.standard()).orElse(null);
         if (channel == null) {
             return false;
         }
@@ -56,7 +57,7 @@ public record SleepFileClient(StoreContext context, Supplier<Membership> members
                 .setStub(ByteString.copyFrom(encoded.toArray()));
         FileFetcher<SleepFileChunk> fetcher = FileFetcher.sequential(
                 context.clock(),
-                CHUNK_BYTES,
+                CHUNK_BYTES.get(),
                 () -> false,
                 chunk -> Broadcast.unary(reply -> StorePeerGrpc.newStub(channel)
                         .withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS)

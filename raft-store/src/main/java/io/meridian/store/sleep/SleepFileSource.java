@@ -2,6 +2,7 @@
 package io.meridian.store.sleep;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.database.SleepingKeys;
 import java.util.List;
 import java.util.function.Consumer;
@@ -9,7 +10,7 @@ import java.util.function.Consumer;
 /** The group's other replicas, as sources of the files of sleeping databases. */
 public interface SleepFileSource {
     /** The size of every chunk of a file but the last. */
-    int CHUNK_BYTES = 2 << 20;
+    Threshold CHUNK_BYTES = new Threshold("repair chunk bytes", 2 << 20, 8 << 10);
 
     List<String> nodes();
 

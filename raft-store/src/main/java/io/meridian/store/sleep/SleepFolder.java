@@ -3,6 +3,7 @@ package io.meridian.store.sleep;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.apply.SleepFile;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.store.log.Folders;
@@ -45,12 +46,12 @@ public final class SleepFolder {
     private static final Logger LOG = LoggerFactory.getLogger(SleepFolder.class);
 
     /**
-     * Limit (storage): Outdated files of sleeping databases, kept for lagging peers | {KEPT_NANOS} | Deleted; sooner if
-     * the disk is short of space
+     * Limit (storage): Outdated files of sleeping databases, kept for lagging peers | {KEPT_SECONDS} | Deleted; sooner
+     * if the disk is short of space
      *
      * <p>A peer may find its own copy damaged when it applies the same write.
      */
-    private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final Threshold KEPT_SECONDS = new Threshold("outdated sleep file seconds", 60, 2);
 
     private static final Pattern DATABASE_OF_FILE = Pattern.compile("(?:db|tmp)-([0-9]{1,9})-.*");
 
@@ -231,8 +232,9 @@ public final class SleepFolder {
                 deleteOrRetry(next.file);
             }
         }
+        long keptNanos = TimeUnit.SECONDS.toNanos(KEPT_SECONDS.get());
         while (!kept.isEmpty()
-                && (needsSpace || clock.nanos() - kept.firstEntry().getValue().nanos > KEPT_NANOS)) {
+                && (needsSpace || clock.nanos() - kept.firstEntry().getValue().nanos > keptNanos)) {
             deleteOrRetry(kept.pollFirstEntry().getValue().file);
         }
         if (needsSweep) {

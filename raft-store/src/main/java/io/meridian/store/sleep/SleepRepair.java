@@ -281,7 +281,7 @@ public final class SleepRepair {
                 in.skipNBytes(offset);
                 return SleepFileChunk.newBuilder()
                         .setIsFound(true)
-                        .setData(ByteString.copyFrom(in.readNBytes(SleepFileSource.CHUNK_BYTES)))
+                        .setData(ByteString.copyFrom(in.readNBytes(SleepFileSource.CHUNK_BYTES.get())))
                         .build();
             }
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.store.sleep;
 
+import io.meridian.engine.Threshold;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.keyspace.Residency.Candidate;
 import io.meridian.engine.value.ValueTypes;
@@ -47,7 +48,7 @@ public final class SleepScheduler {
     private static final int RELIEVED_PERCENT = 80;
 
     /** Until the limit itself is reached, only a database that has been idle this long sleeps early. */
-    private static final long IDLE_MILLIS_MIN = 5_000;
+    private static final Threshold IDLE_MILLIS_MIN = new Threshold("idle millis before early sleep", 5_000, 500);
 
     /** Caches leave the limit divided by this free beside the databases in use, because eviction lags behind writes. */
     private static final int MARGIN_DIVISOR = 16;
@@ -338,7 +339,7 @@ public final class SleepScheduler {
                 && isRelieving.compareAndSet(false, true)) {
             writer.execute(() -> {
                 Callbacks.run(this::relieve);
-                nextReliefMillis = millis() + IDLE_MILLIS_MIN / 5;
+                nextReliefMillis = millis() + IDLE_MILLIS_MIN.get() / 5;
                 isRelieving.set(false);
             });
         }
@@ -349,7 +350,7 @@ public final class SleepScheduler {
     }
 
     private boolean isInUse(Victim victim) {
-        return millis() - victim.database.usedMillis() < IDLE_MILLIS_MIN;
+        return millis() - victim.database.usedMillis() < IDLE_MILLIS_MIN.get();
     }
 
     /** Records that a database is about to wake. */

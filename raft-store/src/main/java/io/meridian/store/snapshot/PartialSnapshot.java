@@ -4,6 +4,7 @@ package io.meridian.store.snapshot;
 import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.google.protobuf.ByteString;
+import io.meridian.engine.Threshold;
 import io.meridian.store.peer.FileFetcher.Range;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,7 +25,7 @@ import java.util.zip.CRC32C;
  * at a time.
  */
 public final class PartialSnapshot {
-    static final int CHUNK_BYTES = 1 << 20;
+    static final Threshold CHUNK_BYTES = new Threshold("snapshot chunk bytes", 1 << 20, 4 << 10);
 
     private static final int CHECKSUM_BUFFER_BYTES = 1 << 18;
 
@@ -70,7 +71,7 @@ public final class PartialSnapshot {
         this.description = description;
         this.path = path;
         this.bytes = description.bytes();
-        this.chunks = Math.toIntExact((bytes + CHUNK_BYTES - 1) / CHUNK_BYTES);
+        this.chunks = Math.toIntExact((bytes + CHUNK_BYTES.get() - 1) / CHUNK_BYTES.get());
         Files.deleteIfExists(path);
         Files.createFile(path);
     }
@@ -96,8 +97,8 @@ public final class PartialSnapshot {
     List<Range> missing() {
         return IntStream.range(0, chunks)
                 .filter(chunk -> !arrived.get(chunk))
-                .mapToLong(chunk -> (long) chunk * CHUNK_BYTES)
-                .mapToObj(offset -> new Range(SnapshotFiles.FILE, offset, Math.min(CHUNK_BYTES, bytes - offset)))
+                .mapToLong(chunk -> (long) chunk * CHUNK_BYTES.get())
+                .mapToObj(offset -> new Range(SnapshotFiles.FILE, offset, Math.min(CHUNK_BYTES.get(), bytes - offset)))
                 .toList();
     }
 
@@ -115,7 +116,7 @@ public final class PartialSnapshot {
         for (long at = offset; content.hasRemaining(); ) {
             at += file.write(content, at);
         }
-        arrived.set((int) (offset / CHUNK_BYTES));
+        arrived.set((int) (offset / CHUNK_BYTES.get()));
     }
 
     /** Whether the content matches the sender's metadata. The file must be complete. */

@@ -217,7 +217,7 @@ public final class SnapshotFiles {
             SnapshotPacer pacer = new SnapshotPacer(nodeClock);
             boolean more = true;
             while (more) {
-                more = state.walks().take(() -> cursor.take(SnapshotCursor.BLOCK_BYTES));
+                more = state.walks().take(() -> cursor.take(SnapshotCursor.SLICE_BYTES.get()));
                 cursor.write(block -> {
                     append(file, block, checksum);
                     state.walks().progressed();

@@ -162,14 +162,15 @@ final class SnapshotInstaller extends SnapshotCopier {
     }
 
     private FileFetcher<Answer> newFetcher() {
-        return FileFetcher.pipelined(nodeClock, PartialSnapshot.CHUNK_BYTES, sender::request);
+        return FileFetcher.pipelined(nodeClock, PartialSnapshot.CHUNK_BYTES.get(), sender::request);
     }
 
     private LocalSnapshotMetaTable requestMetadata() throws IOException, InterruptedException {
         Answer answer;
         try {
-            answer = sender.request(new Range(Snapshot.JRAFT_SNAPSHOT_META_FILE, 0, PartialSnapshot.CHUNK_BYTES))
-                    .get();
+            // The metadata must arrive in one chunk.
+            Range all = new Range(Snapshot.JRAFT_SNAPSHOT_META_FILE, 0, PartialSnapshot.CHUNK_BYTES.standard());
+            answer = sender.request(all).get();
         } catch (ExecutionException failed) {
             throw new IOException(failed);
         }

@@ -4,6 +4,7 @@ package io.meridian.store.spill;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.FeatureLevels;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.cold.ColdRecord;
 import io.meridian.engine.cold.ColdStorage;
 import io.meridian.engine.cold.ColdValueException;
@@ -69,7 +70,7 @@ public final class ReplicaColdValues implements ColdStorage {
     /** Files are scrubbed at 4 MB a second, and each at most once a minute. */
     private static final long SCRUB_NANOS_PER_BYTE = 250;
 
-    private static final long SCRUB_ROUND_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final Threshold SCRUB_ROUND_MILLIS = new Threshold("cold scrub pause millis", 60_000, 1_000);
 
     private final String group;
     private final AppliedState state;
@@ -287,7 +288,7 @@ public final class ReplicaColdValues implements ColdStorage {
         try {
             boolean hasSpilled = true;
             while (hasSpilled && !isStopped() && canSpill() && isNeeded.getAsBoolean()) {
-                hasSpilled = spiller.spill(database, Spill.BYTES_MAX);
+                hasSpilled = spiller.spill(database, Spill.BYTES_MAX.get());
             }
         } catch (IOException failed) {
             LOG.debug("group {}: the values of database {} stay in memory: {}", group, database, failed.toString());
@@ -520,8 +521,10 @@ public final class ReplicaColdValues implements ColdStorage {
         if (next == null) {
             unscrubbed.addAll(folder.ids());
         }
-        nextScrubNanos =
-                node.clock.nanos() + (next == null ? SCRUB_ROUND_NANOS : SCRUB_NANOS_PER_BYTE * folder.scrub(next));
+        nextScrubNanos = node.clock.nanos()
+                + (next == null
+                        ? TimeUnit.MILLISECONDS.toNanos(SCRUB_ROUND_MILLIS.get())
+                        : SCRUB_NANOS_PER_BYTE * folder.scrub(next));
     }
 
     /** Whether values are unreadable, and the applier should now ask the peers for a snapshot. */

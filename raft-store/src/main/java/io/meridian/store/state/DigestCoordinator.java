@@ -140,7 +140,7 @@ public final class DigestCoordinator {
             Digest.Sum sum = new Digest.Sum(state.walks()::progressed);
             boolean hasMore = true;
             while (hasMore) {
-                hasMore = state.walks().take(() -> cursor.take(SnapshotCursor.BLOCK_BYTES));
+                hasMore = state.walks().take(() -> cursor.take(SnapshotCursor.SLICE_BYTES.get()));
                 cursor.digest(sum);
             }
             return new ReplicaDigest(index, sum.digest());

@@ -55,7 +55,7 @@ final class OutboundStream implements ClientResponseObserver<RaftFrame, RaftFram
     }
 
     /** Larger than gRPC's default of 32 KiB, so that one chunk is being sent while the next is prepared. */
-    private static final int READY_BYTES = 2 * Frames.CHUNK_BYTES;
+    private static final int READY_BYTES = 2 * Frames.CHUNK_BYTES.standard();
 
     private final NodeClock clock;
     private final ManagedChannel channel;

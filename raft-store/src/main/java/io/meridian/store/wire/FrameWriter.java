@@ -85,7 +85,7 @@ public final class FrameWriter {
                 return;
             }
             int size = head.body().size();
-            int end = Math.min(size, headWritten + Frames.CHUNK_BYTES);
+            int end = Math.min(size, headWritten + Frames.CHUNK_BYTES.get());
             RaftFrame.Builder frame = RaftFrame.newBuilder()
                     .setCall(head.call())
                     .setKind(head.kind())

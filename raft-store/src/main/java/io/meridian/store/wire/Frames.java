@@ -7,6 +7,7 @@ import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
+import io.meridian.engine.Threshold;
 import io.meridian.proto.RaftFrame;
 import io.meridian.proto.RaftPeerGrpc;
 import java.io.EOFException;
@@ -18,10 +19,10 @@ public final class Frames {
     /**
      * The largest chunk in a frame. Longer messages are split, so that neither end's network buffers hold much of them.
      */
-    public static final int CHUNK_BYTES = 256 * 1024;
+    public static final Threshold CHUNK_BYTES = new Threshold("frame chunk bytes", 256 * 1024, 1 << 10);
 
     /** The largest frame: a chunk, plus space for a hello. */
-    public static final int FRAME_BYTES_MAX = CHUNK_BYTES + 64 * 1024;
+    public static final int FRAME_BYTES_MAX = CHUNK_BYTES.standard() + 64 * 1024;
 
     /** The service's only method, with this class's marshaller. */
     public static final MethodDescriptor<RaftFrame, RaftFrame> EXCHANGE = RaftPeerGrpc.getExchangeMethod().toBuilder(

@@ -103,7 +103,7 @@ final class GroupBackupsTest extends BackupFixture {
         assertThat(leader.backups.archivedMillis()).isEqualTo(archived);
         assertThat(recover(RestorePoint.NEWEST).index()).isEqualTo(history.appliedIndex() - 1);
 
-        history.run("SET large " + "x".repeat(GroupFiles.FILE_BYTES));
+        history.run("SET large " + "x".repeat(GroupFiles.FILE_BYTES.standard()));
         leader.leaderWork.tick(leader.nanos + 1);
         assertThat(leader.backups.archivedMillis()).isEqualTo(history.agreedClockMillis());
         recovers(RestorePoint.NEWEST, history, history.appliedIndex());

@@ -237,8 +237,8 @@ public final class BatcherTest {
     @Test
     void aLargeQueueDoesNotWaitForALargerEntry() {
         batcher.lead(1, null);
-        submit("first", one.batch(sets(2 * Batcher.ENOUGH_COMMANDS)));
-        submit("few", other.batch(sets(Batcher.ENOUGH_COMMANDS - 1)));
+        submit("first", one.batch(sets(2 * Batcher.ENOUGH_COMMANDS.standard())));
+        submit("few", other.batch(sets(Batcher.ENOUGH_COMMANDS.standard() - 1)));
         assertThat(sizes()).containsExactly(1);
 
         submit("enough", one.batch(sets(1)));
@@ -371,7 +371,7 @@ public final class BatcherTest {
 
         patient.submit(one.batch("GET k"), completion("read"));
         assertThat(outcomes).endsWith("read applied");
-        patient.submit(one.batch("SET k " + "x".repeat(CommandBatch.BYTES_MAX / 2)), completion("large"));
+        patient.submit(one.batch("SET k " + "x".repeat(CommandBatch.BYTES_MAX.standard() / 2)), completion("large"));
 
         assertThat(sizes()).containsExactly(1, 1);
     }
@@ -381,17 +381,17 @@ public final class BatcherTest {
         batcher.lead(1, null);
         submit("first", one.batch("SET k 0"));
         submit("second", one.batch("SET k 0"));
-        for (int i = 0; i < CommandBatch.COMMANDS_MAX + 1; i++) {
+        for (int i = 0; i < CommandBatch.COMMANDS_MAX.standard() + 1; i++) {
             submit("small", other.batch("SET k v"));
         }
-        submit("large", other.batch("SET k " + "x".repeat(CommandBatch.BYTES_MAX)));
+        submit("large", other.batch("SET k " + "x".repeat(CommandBatch.BYTES_MAX.standard())));
         submit("last", other.batch("SET k v"));
 
         for (int i = 0; i < 5; i++) {
             log.apply(i);
         }
 
-        assertThat(sizes()).containsExactly(1, 1, CommandBatch.COMMANDS_MAX, 1, 1, 1);
+        assertThat(sizes()).containsExactly(1, 1, CommandBatch.COMMANDS_MAX.standard(), 1, 1, 1);
         assertThat(batcher.waitingBytes()).isPositive();
         log.apply(5);
         assertThat(batcher.waitingBytes()).isZero();

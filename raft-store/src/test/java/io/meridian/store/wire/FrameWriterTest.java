@@ -32,7 +32,7 @@ class FrameWriterTest {
 
     @Test
     void aLongMessageIsSplitAndCanBeReassembled() throws Exception {
-        GetFileResponse message = message(3 * Frames.CHUNK_BYTES);
+        GetFileResponse message = message(3 * Frames.CHUNK_BYTES.standard());
 
         offer(1, message);
 

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 final class HeapLedger {
     private static final Pattern BYTE_LIMIT = Pattern.compile("BYTES|bytes|heap|memory|budget|\\b[KMG]i?B\\b");
     private static final Pattern NAME = Pattern.compile("(\\w+\\.)?[A-Z_]*BYTES[A-Z_]*");
-    private static final Pattern CONSTANT = Pattern.compile("(?:long|int) ([A-Z_]*BYTES[A-Z_]*_MAX) =");
+    private static final Pattern CONSTANT = Pattern.compile("(?:long|int|Threshold) ([A-Z_]*BYTES[A-Z_]*_MAX) =");
     private static final long UNDECLARED_BYTES_MIN = 1 << 20;
     private static final Pattern LINE = Pattern.compile("(\\w+): (.+?) = (.+)");
     private static final Pattern CLASS = Pattern.compile("keys|elsewhere|(budget|reserve|peak|rare|within) .+");

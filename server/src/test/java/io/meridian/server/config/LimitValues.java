@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.config;
 
+import io.meridian.engine.Threshold;
 import io.meridian.server.config.schema.Setting;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>{@code {BYTES_MAX}} is a constant of the same class, and {@code {Slabs.SLABS_MAX}} one of another. A library's
- *       class needs its package.
+ *       class needs its package. A {@link Threshold} stands for its standard value.
  *   <li>The unit is the first of {@code BYTES}, {@code NANOS}, {@code MILLIS} and {@code SECONDS} in the constant's
  *       name, unless it is a {@link Duration}. {@code {MEMORY_MAX:bytes}} supplies a missing one.
  *   <li>{@code {STALL_MILLIS * 2}} has the unit of its left operand. The operators are {@code +}, {@code *} and
@@ -138,9 +139,11 @@ final class LimitValues {
         if (found.size() != 1) {
             throw new AssertionError(source + ": " + found.size() + " constants match {" + name + "}");
         }
-        return found.getFirst() instanceof Duration time
-                ? new Value(time.toNanos(), TIMES)
-                : withUnit(constant, ((Number) found.getFirst()).longValue());
+        return switch (found.getFirst()) {
+            case Duration time -> new Value(time.toNanos(), TIMES);
+            case Threshold threshold -> withUnit(constant, threshold.standard());
+            case Object number -> withUnit(constant, ((Number) number).longValue());
+        };
     }
 
     private static Value withUnit(String constant, long amount) {

@@ -12,6 +12,7 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.DatabaseMap;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.metadata.Topology;
 import java.util.List;
@@ -32,7 +33,7 @@ final class IdAllocator {
     private static final String KEY = "catalog/next-id";
 
     private static final int FIRST = OpenDatabases.SYSTEM_ID + 1;
-    private static final int BLOCK = 16;
+    private static final Threshold BLOCK = new Threshold("database ids per block", 16, 1);
 
     /**
      * The ids skipped for each failover or restore. The metadata group may then have lost reservations, and a group
@@ -77,14 +78,14 @@ final class IdAllocator {
                 next += Math.floorMod(offsetOfHome() - next, GAP);
             }
         }
-        if (next + BLOCK > DatabaseMap.IDS_MAX) {
+        if (next + BLOCK.get() > DatabaseMap.IDS_MAX) {
             throw Kind.CONFLICT.error("the cluster has used up its database ids");
         }
         ByteWriter out = new ByteWriter(32);
         now.writeTo(out);
-        out.varint(next + BLOCK);
+        out.varint(next + BLOCK.get());
         batch.put(KEY, ByteString.copyFrom(out.toArray()));
-        return new Block(now, (int) next, (int) next + BLOCK);
+        return new Block(now, (int) next, (int) next + BLOCK.get());
     }
 
     /**

@@ -7,6 +7,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.apply.DatabaseCursor;
 import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.cold.ColdValueException;
@@ -52,7 +53,7 @@ final class ExportFeed implements Runnable {
     private static final int PART_BYTES = 32 << 10;
 
     /** About how many bytes of keys are frozen under one hold of the group's lock. */
-    private static final int BATCH_BYTES = 256 << 10;
+    private static final Threshold BATCH_BYTES = new Threshold("export batch bytes", 256 << 10, 1 << 10);
 
     /** What a key counts towards a batch besides its value. */
     private static final int KEY_BYTES = 256;
@@ -351,13 +352,13 @@ final class ExportFeed implements Runnable {
             if (startsRound) {
                 table.due = table.changes().size();
             }
-            for (; table.due > 0 && takenBytes < BATCH_BYTES; table.due--) {
+            for (; table.due > 0 && takenBytes < BATCH_BYTES.get(); table.due--) {
                 freeze(table, stored, Objects.requireNonNull(table.changes().poll()));
             }
         }
 
         private void scan(Table table, StoredKeys stored) {
-            while (table.cursor != SCANNED && takenBytes < BATCH_BYTES) {
+            while (table.cursor != SCANNED && takenBytes < BATCH_BYTES.get()) {
                 long next = stored.scan(table.cursor, SCAN_STEP_KEYS, key -> freeze(table, stored, key.copy()));
                 table.cursor = next == 0 ? SCANNED : next;
             }

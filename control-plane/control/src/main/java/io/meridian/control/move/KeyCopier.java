@@ -2,6 +2,7 @@
 package io.meridian.control.move;
 
 import io.meridian.engine.Args;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.cold.ColdValueException;
 import io.meridian.engine.family.dump.MoveChunks;
 import io.meridian.engine.keyspace.OutboundKeys;
@@ -27,7 +28,7 @@ final class KeyCopier implements AutoCloseable {
      *
      * <p>After a pass of at most this many heap bytes, few enough keys have changed for the first round.
      */
-    private static final long SHORT_PASS_BYTES = 4 << 20;
+    private static final Threshold SHORT_PASS_BYTES = new Threshold("short move pass bytes", 4 << 20, 512);
 
     private final MoveSourceReplica source;
     private final OutboundKeys outbound;
@@ -83,7 +84,9 @@ final class KeyCopier implements AutoCloseable {
      */
     static void repeatWhileShrinking(LongSupplier pass) {
         long limit = Long.MAX_VALUE;
-        for (long copied = pass.getAsLong(); copied > SHORT_PASS_BYTES && copied <= limit; copied = pass.getAsLong()) {
+        for (long copied = pass.getAsLong();
+                copied > SHORT_PASS_BYTES.get() && copied <= limit;
+                copied = pass.getAsLong()) {
             limit = copied - copied / 4;
         }
     }

@@ -7,6 +7,7 @@ import io.meridian.engine.Args;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Flag;
 import io.meridian.engine.command.RequestPolicy;
@@ -59,7 +60,7 @@ record MissedSwitch(
     /** This many earlier entries are read too, to recognize retried batches, which were applied only once. */
     private static final int EARLIER_ENTRIES = 4_096;
 
-    private static final int CHUNK_BYTES = 1 << 20;
+    private static final Threshold CHUNK_BYTES = new Threshold("missed switch chunk bytes", 1 << 20, 1 << 10);
 
     /** A failover is dated by the clock of the node that started it, which may have been ahead of the group's. */
     private static final long CLOCK_MARGIN_MILLIS = 1_000;
@@ -339,7 +340,7 @@ record MissedSwitch(
     private void read(Partition source, Segment segment, OldState.Sink each) throws IOException {
         Location location = new Location(source.group(), source.database(), segment);
         for (long offset = segment.baseOffset(); offset < segment.endOffset(); ) {
-            Bytes rest = store.segments().read(location, new Range(offset, Long.MAX_VALUE, CHUNK_BYTES, true));
+            Bytes rest = store.segments().read(location, new Range(offset, Long.MAX_VALUE, CHUNK_BYTES.get(), true));
             do {
                 BatchHeader header = BatchHeader.of(rest);
                 each.accept(rest.slice(0, header.totalBytes()));

@@ -5,6 +5,7 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.database.RecordTable;
 import io.meridian.store.files.FileErrors;
 import io.meridian.store.log.Folders;
@@ -43,7 +44,7 @@ public final class RecordFile implements AutoCloseable {
     private static final int FRAME_HEAD_BYTES = 8;
 
     /** The file is rewritten once the appended frames exceed the first one by this much. */
-    private static final long SLACK_BYTES = 1 << 20;
+    private static final Threshold SLACK_BYTES = new Threshold("record file slack bytes", 1 << 20, 256);
 
     private final Path directory;
     private final Path path;
@@ -111,7 +112,7 @@ public final class RecordFile implements AutoCloseable {
             if (open == null
                     || update.isComplete()
                     || !update.timeline().equals(completeTimeline)
-                    || open.size() > 2 * completeBytes + SLACK_BYTES) {
+                    || open.size() > 2 * completeBytes + SLACK_BYTES.get()) {
                 // After a failure, rewrite once a second rather than for each change.
                 if (!hasFailed) {
                     rewrite(cache);

@@ -9,6 +9,7 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.database.RecordTable;
@@ -37,7 +38,7 @@ import org.slf4j.LoggerFactory;
 final class RecordFollower implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RecordFollower.class);
 
-    private static final long PAGE_BYTES = 256 << 10;
+    private static final Threshold PAGE_BYTES = new Threshold("record page bytes", 256 << 10, 256);
 
     /** A replica that is staler than this may be cut off, and so the leader is polled instead. */
     private static final long STALE_MILLIS = 5_000;
@@ -73,7 +74,7 @@ final class RecordFollower implements AutoCloseable {
     private boolean isClosed;
 
     // These two are used only by the thread.
-    private long pageBytes = PAGE_BYTES;
+    private long pageBytes = PAGE_BYTES.get();
     private int failures;
 
     private volatile boolean isBehind = true;

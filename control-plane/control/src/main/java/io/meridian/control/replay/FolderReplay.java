@@ -3,6 +3,7 @@ package io.meridian.control.replay;
 
 import io.meridian.engine.Args;
 import io.meridian.engine.Reply;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Replay;
 import io.meridian.engine.entry.CommandBatch;
@@ -35,7 +36,7 @@ import java.util.function.IntPredicate;
  */
 final class FolderReplay {
     /** The maximum number of writes per batch; a batch also takes at most half the bytes of an entry. */
-    private static final int BATCH_WRITES_MAX = 256;
+    private static final Threshold BATCH_WRITES_MAX = new Threshold("replayed writes per batch", 256, 2);
 
     private final LostFolder folder;
     private final CommandTable commands;
@@ -255,7 +256,8 @@ final class FolderReplay {
             Numbered one = numbering.next(write);
             if (isDue(one)) {
                 Pending own = pending.computeIfAbsent(write.database(), _ -> new Pending());
-                if (own.writes.size() >= BATCH_WRITES_MAX || own.bytes + write.bytes() > CommandBatch.BYTES_MAX / 2) {
+                if (own.writes.size() >= BATCH_WRITES_MAX.get()
+                        || own.bytes + write.bytes() > CommandBatch.BYTES_MAX.get() / 2) {
                     flush(own, sender, blocked, progress);
                 }
                 own.writes.add(one);

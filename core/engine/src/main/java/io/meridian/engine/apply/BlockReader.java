@@ -4,6 +4,7 @@ package io.meridian.engine.apply;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.keyspace.KeysLoader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,7 +26,7 @@ final class BlockReader {
      * How many bytes of blocks may wait for decoding, in addition to one run. A longer run is decoded as it is read, so
      * that no large value is in memory twice.
      */
-    private static final long DECODING_BYTES_MAX = 8 << 20;
+    private static final Threshold DECODING_BYTES_MAX = new Threshold("snapshot bytes being decoded", 8 << 20, 1 << 10);
 
     private final InputStream in;
     private final CRC32C total = new CRC32C();
@@ -97,7 +98,7 @@ final class BlockReader {
         while (nextKind() == SnapshotCursor.KEYS) {
             Run run = takeRun();
             if (run.isComplete()) {
-                passOnDownTo(Math.max(0, DECODING_BYTES_MAX - run.bytes()), into);
+                passOnDownTo(Math.max(0, DECODING_BYTES_MAX.get() - run.bytes()), into);
                 decoding.add(new Decoding(
                         CompletableFuture.supplyAsync(() -> decoded(loader, contentOf(run)), decoders), run.bytes()));
                 decodingBytes += run.bytes();
@@ -133,7 +134,7 @@ final class BlockReader {
             run.add(next);
             bytes += next.bytes().length();
             readBlock();
-        } while (next.kind() == SnapshotCursor.MORE && bytes < DECODING_BYTES_MAX);
+        } while (next.kind() == SnapshotCursor.MORE && bytes < DECODING_BYTES_MAX.get());
         return new Run(run, bytes, next.kind() != SnapshotCursor.MORE);
     }
 

@@ -6,13 +6,16 @@ import static io.meridian.engine.apply.SnapshotCursor.BLOCK_HEAD;
 
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Threshold;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /** Writes the checksummed blocks of a snapshot or of a sleeping database's file; see {@link SnapshotCursor}. */
 final class BlockWriter {
+    private static final Threshold FULL_BYTES = new Threshold("snapshot block bytes", BLOCK_BYTES_MAX, 256);
+
     private final CRC32C total = new CRC32C();
-    private final ByteWriter block = ByteWriter.chunked(BLOCK_BYTES_MAX, _ -> continueBlock());
+    private final ByteWriter block = ByteWriter.chunked(FULL_BYTES.get(), _ -> continueBlock());
     private Consumer<Bytes> out = _ -> {};
     private long blocks;
 

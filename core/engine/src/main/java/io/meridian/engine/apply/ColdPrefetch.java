@@ -4,6 +4,7 @@ package io.meridian.engine.apply;
 import io.meridian.engine.Args;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.cold.ColdRecord;
 import io.meridian.engine.cold.ColdStub;
 import io.meridian.engine.cold.ValueVersion;
@@ -26,7 +27,7 @@ import java.util.Map;
  */
 final class ColdPrefetch {
     /** How much is read ahead at once, and how much commands may warm before the node makes room again. */
-    private static final long BYTES_MAX = 4L << 20;
+    private static final Threshold BYTES_MAX = new Threshold("cold bytes read ahead", 4 << 20, 1 << 10);
 
     private final CommandTable commands;
     private final GroupKeys keys;
@@ -51,7 +52,7 @@ final class ColdPrefetch {
         if (items > 0 && cold.coldBytes() > 0) {
             collect(new ByteReader(Bytes.of(at.array(), at.at(), at.remaining())), items);
         }
-        if (!records.isEmpty() || cold.warmedBytes() - warmedBefore > BYTES_MAX) {
+        if (!records.isEmpty() || cold.warmedBytes() - warmedBefore > BYTES_MAX.get()) {
             Map<ColdRecord, ValueVersion> wanted = new LinkedHashMap<>(records);
             records.clear();
             bytes = 0;
@@ -94,7 +95,7 @@ final class ColdPrefetch {
     private void add(int number, Bytes key) {
         ColdStub stub = cold.stubOf(reader.database(), number, key);
         if (stub != null
-                && bytes < BYTES_MAX
+                && bytes < BYTES_MAX.get()
                 && cold.storage().cached(stub.record()) == null
                 && records.put(stub.record(), cold.currentVersion(reader.database(), number, key)) == null) {
             bytes += stub.valueBytes();

@@ -153,7 +153,7 @@ public final class DatabaseCursor {
         if (stub().isPresent()) {
             throw new IllegalStateException("the database is asleep, so its keys must be read from its file");
         }
-        return keys.take(SnapshotCursor.BLOCK_BYTES);
+        return keys.take(SnapshotCursor.SLICE_BYTES.get());
     }
 
     /** The database's stub if it was asleep. Call {@link #readFrom} then, and use {@link #takeFromFile}. */

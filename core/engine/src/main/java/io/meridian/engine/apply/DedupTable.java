@@ -4,6 +4,7 @@ package io.meridian.engine.apply;
 import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.Threshold;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -25,7 +26,7 @@ final class DedupTable {
     static final int SEQUENCES_MAX = 4096;
 
     /** The limit on stored reply bytes per origin. */
-    static final int ORIGIN_BYTES_MAX = 4 << 20;
+    static final Threshold ORIGIN_BYTES_MAX = new Threshold("stored reply bytes per origin", 4 << 20, 512);
 
     /**
      * Larger replies of a batch are dropped; only the fact that it was applied is kept. From feature level 3 the limit
@@ -34,7 +35,7 @@ final class DedupTable {
     static final int BATCH_BYTES_MAX = 64 << 10;
 
     /** The limit on stored reply bytes across all origins. */
-    static final int BYTES_MAX = 64 << 20;
+    static final Threshold BYTES_MAX = new Threshold("stored reply bytes per group", 64 << 20, 2 << 10);
 
     /**
      * Limit (entries): Deduplication table | {ORIGINS_MAX} origins, {ORIGIN_BYTES_MAX} each, {BYTES_MAX} per group |
@@ -156,15 +157,15 @@ final class DedupTable {
             boolean isTooLarge = replies.length > BATCH_BYTES_MAX && !RetainedReplies.isByDatabase(replies);
             known.insert(-position - 1, sequence, isTooLarge ? DROPPED : replies);
         }
-        if (known.bytes > ORIGIN_BYTES_MAX) {
-            var _ = shed(List.of(known), known.bytes - ORIGIN_BYTES_MAX);
+        if (known.bytes > ORIGIN_BYTES_MAX.get()) {
+            var _ = shed(List.of(known), known.bytes - ORIGIN_BYTES_MAX.get());
         }
-        known.shrinkTo(ORIGIN_BYTES_MAX);
+        known.shrinkTo(ORIGIN_BYTES_MAX.get());
         bytes += known.bytes;
-        if (bytes > BYTES_MAX) {
-            bytes -= shed(origins.values(), bytes - BYTES_MAX);
+        if (bytes > BYTES_MAX.get()) {
+            bytes -= shed(origins.values(), bytes - BYTES_MAX.get());
         }
-        for (Iterator<Origin> oldestFirst = origins.values().iterator(); bytes > BYTES_MAX; ) {
+        for (Iterator<Origin> oldestFirst = origins.values().iterator(); bytes > BYTES_MAX.get(); ) {
             Origin oldest = oldestFirst.next();
             bytes -= oldest.bytes;
             oldest.shrinkTo(0);

@@ -479,7 +479,7 @@ public final class GroupState {
         Digest.Sum sum = new Digest.Sum();
         boolean more = true;
         while (more) {
-            more = all.take(SnapshotCursor.BLOCK_BYTES);
+            more = all.take(SnapshotCursor.SLICE_BYTES.get());
             all.digest(sum);
         }
         all.close();

@@ -27,7 +27,7 @@ final class RetainedReplies {
     private static final int MARK = 255;
 
     /** The limit for all databases of a batch together. */
-    private static final int BYTES_MAX = DedupTable.ORIGIN_BYTES_MAX / 2;
+    private static final int BYTES_MAX = DedupTable.ORIGIN_BYTES_MAX.standard() / 2;
 
     // The approximate overhead of an encoded reply.
     private static final int REPLY_BYTES = 8;

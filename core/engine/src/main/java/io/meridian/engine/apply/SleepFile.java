@@ -53,7 +53,7 @@ public final class SleepFile {
         blocks.start(MAGIC, VERSION);
         long written = 0;
         while (written < keys.keyCount()) {
-            if (!locked.test(() -> departure.isValid() && keys.take(SnapshotCursor.BLOCK_BYTES))) {
+            if (!locked.test(() -> departure.isValid() && keys.take(SnapshotCursor.SLICE_BYTES.get()))) {
                 return Optional.empty();
             }
             written += keys.takenCount();

@@ -4,6 +4,7 @@ package io.meridian.engine.apply;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Digest;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.keyspace.KeysSnapshot;
 import java.util.Set;
 import java.util.TreeSet;
@@ -54,6 +55,9 @@ public final class SnapshotCursor {
      * blocks.
      */
     static final int BLOCK_BYTES_MAX = 2 * BLOCK_BYTES;
+
+    /** The byte budget with which a node's walks capture keys. */
+    public static final Threshold SLICE_BYTES = new Threshold("walk slice bytes", BLOCK_BYTES, 512);
 
     private final GroupState state;
     private final long index;

@@ -180,7 +180,7 @@ public final class SnapshotReader {
                 block.spill(cold.storage());
             }
             while (cold.spillableBytes() > 0 && !fits.getAsBoolean()) {
-                Spill spill = cold.beginSpill(Spill.BYTES_MAX).orElseThrow();
+                Spill spill = cold.beginSpill(Spill.BYTES_MAX.get()).orElseThrow();
                 var _ = spill.write();
                 var _ = spill.finish();
             }

@@ -6,6 +6,7 @@ import io.meridian.engine.ByteReader;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Flag;
@@ -30,12 +31,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CommandBatch {
     /** The limit on command bytes per log entry; a single larger command gets an entry of its own. */
-    public static final int BYTES_MAX = 256 * 1024;
+    public static final Threshold BYTES_MAX = new Threshold("bytes per entry", 256 * 1024, 1 << 10);
     /**
      * Limit (entries): Commands in one batch, and in one entry | {COMMANDS_MAX} and {BYTES_MAX}; a larger command goes
      * alone | They go in the next one
      */
-    public static final int COMMANDS_MAX = 1024;
+    public static final Threshold COMMANDS_MAX = new Threshold("commands per entry", 1024, 4);
 
     private static final Transaction NOTHING = new Transaction(List.of(), List.of());
 

@@ -386,7 +386,7 @@ public final class ColdValues {
                 return Optional.empty();
             }
             List<Object> slots = new ArrayList<>();
-            tag = tables.element().keys.visitFrom(tag, Spill.BYTES_MAX, slot -> {
+            tag = tables.element().keys.visitFrom(tag, Spill.BYTES_MAX.get(), slot -> {
                 if (!isChosen.test(slot)) {
                     return SKIPPED_KEY_BYTES;
                 }

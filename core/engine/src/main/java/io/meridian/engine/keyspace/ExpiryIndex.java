@@ -4,6 +4,7 @@ package io.meridian.engine.keyspace;
 import static io.meridian.engine.packed.Slabs.NO_ADDRESS;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.packed.Slabs;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -22,10 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExpiryIndex {
     private static final int CHUNK_MIN = 8;
-    private static final int CHUNK_MAX = 256;
-
-    /** The fill level of bulk-loaded chunks, which leaves space for inserts. */
-    private static final int CHUNK_FILL = CHUNK_MAX * 3 / 4;
+    private static final Threshold CHUNK_MAX = new Threshold("expiry chunk keys", 256, 16);
 
     private final ToLongFunction<Object> expiryOf;
     private final Slabs slabs;
@@ -105,7 +103,7 @@ final class ExpiryIndex {
 
         void insert(int position, long expiry, int address, Object slot) {
             if (count == length()) {
-                resize(Math.min(CHUNK_MAX, count * 2));
+                resize(Math.min(CHUNK_MAX.get(), count * 2));
             }
             copy(position, this, position + 1, count - position);
             expiries[position] = expiry;
@@ -131,7 +129,7 @@ final class ExpiryIndex {
         void moveTo(Chunk target, int from) {
             int moved = count - from;
             if (target.length() < target.count + moved) {
-                target.resize(Math.min(CHUNK_MAX, (target.count + moved) * 5 / 4));
+                target.resize(Math.min(CHUNK_MAX.get(), (target.count + moved) * 5 / 4));
             }
             copy(from, target, target.count, moved);
             clear(from, count);
@@ -161,12 +159,12 @@ final class ExpiryIndex {
         for (long expiry : all.expiries) {
             addToSum(expiry, 1);
         }
-        chunkCount = (all.length() + CHUNK_FILL - 1) / CHUNK_FILL;
+        chunkCount = (all.length() + chunkFill() - 1) / chunkFill();
         chunks = new Chunk[chunkCount];
         firstExpiries = new long[chunkCount];
         for (int i = 0; i < chunkCount; i++) {
-            int from = i * CHUNK_FILL;
-            int to = Math.min(from + CHUNK_FILL, all.length());
+            int from = i * chunkFill();
+            int to = Math.min(from + chunkFill(), all.length());
             chunks[i] = new Chunk(slabs, to - from);
             all.copy(from, chunks[i], 0, to - from);
             chunks[i].count = to - from;
@@ -248,11 +246,11 @@ final class ExpiryIndex {
         Bytes key = Slot.key(slot);
         int at = chunkOf(expiry, key);
         Chunk chunk = chunks[at];
-        if (chunk.count == CHUNK_MAX) {
+        if (chunk.count == CHUNK_MAX.get()) {
             // Keys often expire in insertion order, so an append starts a new chunk and leaves the old one full.
-            boolean atTheEnd = at == chunkCount - 1 && position(chunk, expiry, key) == CHUNK_MAX;
+            boolean atTheEnd = at == chunkCount - 1 && position(chunk, expiry, key) == CHUNK_MAX.get();
             Chunk next = new Chunk(slabs, CHUNK_MIN);
-            chunk.moveTo(next, atTheEnd ? CHUNK_MAX : CHUNK_MAX / 2);
+            chunk.moveTo(next, atTheEnd ? CHUNK_MAX.get() : CHUNK_MAX.get() / 2);
             insertChunk(at + 1, next);
             if (atTheEnd || next.compareAt(0, expiry, key) <= 0) {
                 chunk = next;
@@ -325,19 +323,24 @@ final class ExpiryIndex {
         firstExpiries[at] = chunk.expiries[0];
         size--;
         addToSum(expiry, -1);
-        if (chunk.count < CHUNK_MAX / 2) {
+        if (chunk.count < CHUNK_MAX.get() / 2) {
             shrink(at);
         }
+    }
+
+    /** The fill level of bulk-loaded chunks, which leaves space for inserts. */
+    private static int chunkFill() {
+        return CHUNK_MAX.get() * 3 / 4;
     }
 
     /** Merges a small chunk with a small neighbour, because memory accounting assumes well-filled chunks. */
     private void shrink(int at) {
         if (chunks[at].count == 0 && chunkCount > 1) {
             removeChunk(at);
-        } else if (at + 1 < chunkCount && chunks[at].count + chunks[at + 1].count <= CHUNK_FILL) {
+        } else if (at + 1 < chunkCount && chunks[at].count + chunks[at + 1].count <= chunkFill()) {
             chunks[at + 1].moveTo(chunks[at], 0);
             removeChunk(at + 1);
-        } else if (at > 0 && chunks[at].count + chunks[at - 1].count <= CHUNK_FILL) {
+        } else if (at > 0 && chunks[at].count + chunks[at - 1].count <= chunkFill()) {
             chunks[at].moveTo(chunks[at - 1], 0);
             removeChunk(at);
         }

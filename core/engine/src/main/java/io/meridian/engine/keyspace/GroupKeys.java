@@ -9,6 +9,7 @@ import io.meridian.engine.DatabaseIds;
 import io.meridian.engine.DatabaseMap;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.SipHash;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.cold.ColdRecord;
 import io.meridian.engine.cold.ValueVersion;
 import io.meridian.engine.database.RemovalHistory;
@@ -54,7 +55,7 @@ public final class GroupKeys {
     public static final int DATABASES_MAX = DatabaseMap.IDS_MAX;
 
     /** This many work units take less than a millisecond, so readers need not be let in meanwhile. */
-    static final long SHORT_WORK_MAX = 10_000;
+    static final Threshold SHORT_WORK_MAX = new Threshold("short write work units", 10_000, 8);
 
     private final SipHash hash;
     private final RemovalHistory removals = new RemovalHistory(NUMBERS);
@@ -183,7 +184,7 @@ public final class GroupKeys {
     }
 
     <T> T prepare(long elements, Supplier<T> work) {
-        return elements <= SHORT_WORK_MAX || isAtomic ? work.get() : prepareAmongReaders(work);
+        return elements <= SHORT_WORK_MAX.get() || isAtomic ? work.get() : prepareAmongReaders(work);
     }
 
     private <T> T prepareAmongReaders(Supplier<T> work) {

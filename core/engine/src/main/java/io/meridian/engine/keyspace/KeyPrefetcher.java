@@ -2,6 +2,7 @@
 package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Threshold;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,7 @@ public final class KeyPrefetcher {
     public static final int COUNT = KeyTable.PREFETCHED_MAX;
 
     /** A table with at most this many keys is already in the cache. */
-    private static final long KEYS_MIN = 20_000;
+    private static final Threshold KEYS_MIN = new Threshold("least keys for prefetching", 20_000, 8);
 
     private final GroupKeys keys;
     private final int[] tags = new int[COUNT];
@@ -37,7 +38,7 @@ public final class KeyPrefetcher {
     }
 
     static boolean isWorthwhile(NumberedKeys held) {
-        return held.table.size() > KEYS_MIN;
+        return held.table.size() > KEYS_MIN.get();
     }
 
     /** Adds a key; at most {@link #COUNT} per round. */

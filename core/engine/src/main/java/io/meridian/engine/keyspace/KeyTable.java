@@ -34,9 +34,6 @@ final class KeyTable {
     // 2^24 segments of about 300 keys exceed any heap. A greater depth would leave too few tag bits within a segment.
     static final int DEPTH_MAX = 24;
 
-    // Segments less than a sixth full are merged; the result is at most a third full, far from splitting again.
-    private static final int JOIN_BELOW = TableSegment.COUNT_MAX / 6;
-
     private final SipHash hash;
     private final Slabs slabs;
     private final ExpiryIndex expiries;
@@ -245,7 +242,7 @@ final class KeyTable {
         expiries.remove(address, old);
         free(address);
         size--;
-        if (segment.count() < JOIN_BELOW) {
+        if (segment.isSparse()) {
             join(segment, tag);
         }
         return old;
@@ -330,11 +327,11 @@ final class KeyTable {
     /** Merges a small segment with its buddy if that is small too, and repeats upwards. */
     private void join(TableSegment small, int tag) {
         TableSegment segment = small;
-        while (segment.depth() > 0 && segment.count() < JOIN_BELOW) {
+        while (segment.depth() > 0 && segment.isSparse()) {
             int span = 1 << (depth - segment.depth());
             int start = indexOf(tag) & -span;
             TableSegment buddy = directory[start ^ span];
-            if (buddy.depth() != segment.depth() || buddy.count() >= JOIN_BELOW) {
+            if (buddy.depth() != segment.depth() || !buddy.isSparse()) {
                 return;
             }
             boolean isLower = (start & span) == 0;
@@ -477,15 +474,12 @@ final class KeyTable {
 
     /** Bulk-loads a table from slots that arrive in tag order, without searching, moving or splitting. */
     static final class Builder {
-        /** The maximum average number of keys per segment, chosen so that few segments overflow. */
-        private static final int SEGMENT_KEYS = TableSegment.COUNT_MAX * 6 / 7;
-
         private final SipHash hash;
         private final int depth;
         private final TableSegment[] directory;
         // The segment being built: its index, and its tags and slots so far.
         private int index;
-        private int[] tags = new int[TableSegment.COUNT_MAX];
+        private int[] tags = new int[TableSegment.COUNT_MAX.get()];
         private final SlotArray slots;
         private final Queue<ExpiryIndex.Run> expiries = new ArrayDeque<>();
         private int count;
@@ -495,7 +489,9 @@ final class KeyTable {
         Builder(SipHash hash, Slabs slabs, long size) {
             this.slots = new SlotArray(slabs, tags.length);
             this.hash = hash;
-            this.depth = Math.min(KeyTable.DEPTH_MAX, Long.SIZE - Long.numberOfLeadingZeros(size / SEGMENT_KEYS));
+            // The maximum average number of keys per segment, chosen so that few segments overflow.
+            int segmentKeys = TableSegment.COUNT_MAX.get() * 6 / 7;
+            this.depth = Math.min(KeyTable.DEPTH_MAX, Long.SIZE - Long.numberOfLeadingZeros(size / segmentKeys));
             this.directory = new TableSegment[1 << depth];
         }
 

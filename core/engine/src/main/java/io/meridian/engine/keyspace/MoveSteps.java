@@ -5,6 +5,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.ordered.HiddenKeyspace;
 import io.meridian.engine.part.HistoryChange.Cause;
 import io.meridian.engine.placement.KeyOwnership;
@@ -30,7 +31,7 @@ public final class MoveSteps {
     public static final Reply.Failure SUPERSEDED = new Reply.Failure("ERR the move is not where its mover left it");
 
     /** How many keys one sweep step examines, which takes a millisecond or two. */
-    private static final int SWEPT_KEYS = 4_096;
+    private static final Threshold SWEPT_KEYS = new Threshold("swept keys per step", 4_096, 16);
 
     private final GroupKeys keys;
     private final KeyOwnerships ownerships;
@@ -111,7 +112,7 @@ public final class MoveSteps {
         }
         NumberedKeys held = keys.at(database, number);
         List<Bytes> foreignKeys = new ArrayList<>();
-        long next = held.visitFrom(tag, SWEPT_KEYS, slot -> {
+        long next = held.visitFrom(tag, SWEPT_KEYS.get(), slot -> {
             if (!now.serves(Slot.key(slot))) {
                 foreignKeys.add(Slot.key(slot));
             }

@@ -162,7 +162,7 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
     @Override
     public <T> T prepare(long elements, Supplier<T> work) {
         // While expiry is suspended, readers would see expired keys.
-        return elements > GroupKeys.SHORT_WORK_MAX && keys.isAtomic() && !keys.suspendsExpiry()
+        return elements > GroupKeys.SHORT_WORK_MAX.get() && keys.isAtomic() && !keys.suspendsExpiry()
                 ? keys.readers().amongOtherDatabases(database, work)
                 : keys.prepare(elements, work);
     }
@@ -170,7 +170,7 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
     @Override
     public <T> T prepareChange(Bytes key, long elements, Supplier<T> work) {
         T result = prepare(elements, work);
-        if (elements > GroupKeys.SHORT_WORK_MAX) {
+        if (elements > GroupKeys.SHORT_WORK_MAX.get()) {
             // A move may have read the key meanwhile, and must learn of the change again.
             held().beforeChange(key, entryOf(key));
         }
@@ -179,7 +179,7 @@ public final class NumberedKeyspace extends NumberedView implements Keyspace {
 
     @Override
     public <V extends Value, T> T changeInBulk(Bytes key, V value, long elements, Function<V, T> change) {
-        if (elements <= GroupKeys.SHORT_WORK_MAX
+        if (elements <= GroupKeys.SHORT_WORK_MAX.get()
                 || value.duplicateBytes() > elements * DUPLICATED_BYTES_PER_ELEMENT
                 || !keys.budget().hasRoomFor(value.duplicateBytes())) {
             return change.apply(value);

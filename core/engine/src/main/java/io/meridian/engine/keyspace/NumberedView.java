@@ -6,6 +6,7 @@ import io.meridian.engine.CommandException;
 import io.meridian.engine.EntryContext;
 import io.meridian.engine.Errors;
 import io.meridian.engine.Reply;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.acl.AclUsers;
 import io.meridian.engine.budget.Reservation;
 import io.meridian.engine.cold.ColdRecord;
@@ -63,6 +64,10 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     /** One database gets this much of a heap of 2 GiB, so such a node has room for every read. */
     private static final long DRAWN_BYTES_MAX = 128L << 20;
 
+    /** A query that works more is a long one. */
+    private static final Threshold SHORT_WORK_MAX =
+            new Threshold("short read work units", GroupKeys.SHORT_WORK_MAX.standard(), 50);
+
     final GroupKeys keys;
     final int database;
     private final int number;
@@ -78,7 +83,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
     private boolean sawUnconfirmedExpiry;
     private boolean sawSleeper;
     private boolean mustBeShort;
-    private long shortMax = GroupKeys.SHORT_WORK_MAX;
+    private long shortMax = SHORT_WORK_MAX.get();
     private boolean isQuery;
     private boolean suppressesKeyMiss;
     private long workUnits;
@@ -517,7 +522,7 @@ public sealed class NumberedView implements KeyspaceView permits NumberedKeyspac
 
     /** Cuts a short query's work limit to a tenth, because a write or another tenant may be waiting for it. */
     public void lowerWorkLimit() {
-        root.shortMax = GroupKeys.SHORT_WORK_MAX / 10;
+        root.shortMax = SHORT_WORK_MAX.get() / 10;
     }
 
     @Override

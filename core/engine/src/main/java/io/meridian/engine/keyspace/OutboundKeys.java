@@ -4,6 +4,7 @@ package io.meridian.engine.keyspace;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.FeatureLevels;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.cold.ColdSource;
 import io.meridian.engine.notify.Effects;
 import io.meridian.engine.ordered.HiddenKeyspace;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OutboundKeys implements NumberedKeys.Copy {
     /** The approximate batch size, which bounds how long the group's lock is held. */
-    private static final int BATCH_BYTES = 192 << 10;
+    private static final Threshold BATCH_BYTES = new Threshold("move batch bytes", 192 << 10, 4 << 10);
 
     /** What a scanned key that does not move counts towards the batch size. */
     private static final int SKIPPED_KEY_BYTES = 32;
@@ -51,7 +52,8 @@ public final class OutboundKeys implements NumberedKeys.Copy {
     private static final int NAME_BYTES = 128;
 
     /** A smaller value is sent whole. */
-    private static final long PATCHED_BYTES_MIN = 256L << 10;
+    private static final Threshold PATCHED_BYTES_MIN =
+            new Threshold("least bytes that a move patches", 256 << 10, 1 << 10);
 
     private final GroupKeys keys;
     private final int database;
@@ -183,7 +185,7 @@ public final class OutboundKeys implements NumberedKeys.Copy {
                         && !entry.isAbsent()
                         && entry.value instanceof Patchable value
                         && entry.expiry == KeyspaceView.NEVER
-                        && value.memoryBytes() >= PATCHED_BYTES_MIN
+                        && value.memoryBytes() >= PATCHED_BYTES_MIN.get()
                 ? value
                 : null;
     }
@@ -242,7 +244,7 @@ public final class OutboundKeys implements NumberedKeys.Copy {
         tag = keys.at(database, number)
                 .visitFrom(
                         tag,
-                        BATCH_BYTES,
+                        BATCH_BYTES.get(),
                         slot -> leaves(walked, Slot.key(slot)) ? take(batch, walked, slot) : SKIPPED_KEY_BYTES);
         if (tag == KeyTable.TAG_END) {
             number++;
@@ -263,7 +265,7 @@ public final class OutboundKeys implements NumberedKeys.Copy {
 
     /** Takes a batch of changed keys, oldest change first. After the first round, it would tear the copy. */
     public Batch takeChanged() {
-        return takeChanged(BATCH_BYTES);
+        return takeChanged(BATCH_BYTES.get());
     }
 
     private Batch takeChanged(long bytesMax) {

@@ -6,6 +6,7 @@ import io.meridian.engine.Digest;
 import io.meridian.engine.DueHeap;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.SipHash;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.cold.ColdSource;
 import io.meridian.engine.database.RestoreLock;
 import io.meridian.engine.database.SleepingKeys;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Residency {
     /** A smaller database stays in memory: its stub and its file would cost about as much. */
-    public static final long SLEEP_BYTES_MIN = 4 << 10;
+    public static final Threshold SLEEP_BYTES_MIN = new Threshold("least bytes that sleep", 4 << 10, 256);
 
     private static final int NONE = -1;
 
@@ -197,7 +198,7 @@ public final class Residency {
 
     void recount(DatabaseKeys database) {
         long bytes = database.bytes;
-        boolean maySleep = bytes >= SLEEP_BYTES_MIN
+        boolean maySleep = bytes >= SLEEP_BYTES_MIN.get()
                 && bytes <= database.sleepBytesMax
                 && database.stub == null
                 && !database.mustStayAwake();

@@ -2,6 +2,7 @@
 package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.cold.ColdRecord;
 import io.meridian.engine.cold.ColdValueException;
 import io.meridian.engine.cold.ValueVersion;
@@ -21,7 +22,7 @@ import java.util.Set;
  */
 public final class Spill {
     /** About the most that one spill takes, which bounds how long it holds the lock. */
-    public static final long BYTES_MAX = 512 << 10;
+    public static final Threshold BYTES_MAX = new Threshold("spill bytes", 512 << 10, 2 << 10);
 
     private static final int SAMPLES_PER_VICTIM = 4;
     private static final int VISITED_KEYS_MAX = 1 << 15;
@@ -57,7 +58,7 @@ public final class Spill {
     static List<Object> leastRecentlyUsed(NumberedKeys keys, long bytes) {
         record Candidate(Object slot, int idleSeconds) {}
         List<Candidate> sample = new ArrayList<>();
-        long leftBytes = SAMPLES_PER_VICTIM * Math.clamp(bytes, 1, BYTES_MAX);
+        long leftBytes = SAMPLES_PER_VICTIM * Math.clamp(bytes, 1, BYTES_MAX.get());
         KeyTable.Cursor cursor = keys.table.cursorFrom(keys.spillTag);
         keys.spillTag = 0;
         for (int visited = 0; cursor.advance(); visited++) {
@@ -70,7 +71,7 @@ public final class Spill {
             if (slot != null && !Slot.isCold(slot) && Slot.eligibleBytes(slot) > 0) {
                 sample.add(new Candidate(slot, keys.stamps.idleSeconds(cursor.accessStamp())));
                 // A sample of one large value would offer no choice.
-                leftBytes -= Math.min(Slot.eligibleBytes(slot), BYTES_MAX);
+                leftBytes -= Math.min(Slot.eligibleBytes(slot), BYTES_MAX.get());
             }
         }
         return sample.stream()

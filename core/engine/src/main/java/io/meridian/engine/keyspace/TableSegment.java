@@ -2,6 +2,7 @@
 package io.meridian.engine.keyspace;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.packed.Slabs;
 import java.util.Arrays;
 
@@ -14,11 +15,9 @@ import java.util.Arrays;
  */
 final class TableSegment extends SlotArray {
     /** A larger segment splits; at this size a rebuild takes a few microseconds. */
-    static final int COUNT_MAX = 448;
+    static final Threshold COUNT_MAX = new Threshold("key table segment keys", 448, 28);
 
     private static final int HOMES_MIN = 8;
-    // Enough for COUNT_MAX slots. Both halves of a split have this size, so a growing table leaves no garbage.
-    private static final int HOMES_FULL = COUNT_MAX * 8 / 7;
     // The tag of a free position. It is the highest unsigned tag, so probing stops there without reading the slot.
     private static final int FREE = -1;
 
@@ -140,14 +139,19 @@ final class TableSegment extends SlotArray {
     }
 
     boolean isFull() {
-        return count >= COUNT_MAX;
+        return count >= COUNT_MAX.get();
+    }
+
+    /** Segments less than a sixth full are merged; the result is at most a third full, far from splitting again. */
+    boolean isSparse() {
+        return count < COUNT_MAX.get() / 6;
     }
 
     /** Adds a slot for a new key. The segment can grow beyond COUNT_MAX if splitting cannot help. */
     void add(int tag, int address, Object slot, short stamp) {
         // Keep the load at most 7/8, beyond which probe sequences get long.
         if (count >= homes - (homes >> 3)) {
-            resize(homes < HOMES_FULL ? Math.min(homes * 2, HOMES_FULL) : homes + (homes >> 2));
+            resize(homes < fullHomes() ? Math.min(homes * 2, fullHomes()) : homes + (homes >> 2));
         }
         int position = home(tag);
         while (position < tags.length && isBefore(position, tag, slot)) {
@@ -190,7 +194,7 @@ final class TableSegment extends SlotArray {
         int bit = 1 << (31 - depth);
         TableSegment old = takeAll();
         depth++;
-        TableSegment upper = new TableSegment(slabs, depth, HOMES_FULL);
+        TableSegment upper = new TableSegment(slabs, depth, fullHomes());
         for (int position = 0; position < old.length(); position++) {
             if (old.isOccupied(position)) {
                 int tag = old.tags[position];
@@ -304,9 +308,14 @@ final class TableSegment extends SlotArray {
         return (int) ((((tag << depth) & 0xFFFFFFFFL) * homes) >>> 32);
     }
 
+    /** Enough for COUNT_MAX slots. Both halves of a split have this size, so a growing table leaves no garbage. */
+    private static int fullHomes() {
+        return COUNT_MAX.get() * 8 / 7;
+    }
+
     private static int homesFor(int capacity) {
         int homes = Math.max(HOMES_MIN, capacity + (capacity >> 1));
-        return capacity <= COUNT_MAX ? Math.min(homes, HOMES_FULL) : homes;
+        return capacity <= COUNT_MAX.get() ? Math.min(homes, fullHomes()) : homes;
     }
 
     /** The number of overflow positions after the last home. */

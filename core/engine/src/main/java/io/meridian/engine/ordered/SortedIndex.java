@@ -2,6 +2,7 @@
 package io.meridian.engine.ordered;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Threshold;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -15,7 +16,7 @@ public final class SortedIndex {
     /** What the memory account charges for each item. Changing it needs a feature level. */
     public static final int ITEM_BYTES = 6;
 
-    private static final int PAGE_SIZE = 256;
+    private static final Threshold PAGE_SIZE = new Threshold("ordered page items", 256, 4);
 
     /** Compares the key of an item with another key. */
     @FunctionalInterface
@@ -44,7 +45,7 @@ public final class SortedIndex {
 
         void insert(int position, Object item) {
             if (size == items.length) {
-                items = Arrays.copyOf(items, Math.min(PAGE_SIZE, 2 * size));
+                items = Arrays.copyOf(items, Math.min(PAGE_SIZE.get(), 2 * size));
             }
             System.arraycopy(items, position, items, position + 1, size - position);
             items[position] = item;
@@ -71,7 +72,7 @@ public final class SortedIndex {
     /** @param sorted the initial items, in order */
     public SortedIndex(Order order, List<Object> sorted) {
         this.order = order;
-        int fill = PAGE_SIZE - 1;
+        int fill = PAGE_SIZE.get() - 1;
         for (int from = 0; from < sorted.size(); from += fill) {
             pages.add(new Page(
                     sorted.subList(from, Math.min(from + fill, sorted.size())).toArray()));
@@ -92,7 +93,7 @@ public final class SortedIndex {
             return;
         }
         page.insert(~position, item);
-        if (page.size >= PAGE_SIZE) {
+        if (page.size >= PAGE_SIZE.get()) {
             pages.add(index + 1, page.split());
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.query;
 
+import io.meridian.engine.Threshold;
 import io.meridian.engine.cold.ColdRecord;
 import io.meridian.engine.cold.ColdStorage;
 import io.meridian.engine.cold.ColdStub;
@@ -14,7 +15,7 @@ import java.util.Set;
  */
 public final class CacheMisses {
     /** A query that misses more is a long one, and reads the disk itself. */
-    private static final long BYTES_MAX = 4L << 20;
+    private static final Threshold BYTES_MAX = new Threshold("cold bytes of a short read", 4 << 20, 1 << 10);
 
     private final ColdStorage storage;
     private final Set<ColdRecord> records = new LinkedHashSet<>();
@@ -27,7 +28,7 @@ public final class CacheMisses {
     /** Throws {@link LongQueryException} if the values are too large together. */
     public void add(ColdStub stub) {
         bytes += records.add(stub.record()) ? stub.valueBytes() : 0;
-        if (bytes > BYTES_MAX) {
+        if (bytes > BYTES_MAX.get()) {
             throw new LongQueryException();
         }
     }

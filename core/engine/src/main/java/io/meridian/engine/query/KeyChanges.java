@@ -2,6 +2,7 @@
 package io.meridian.engine.query;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.budget.NodeBudget;
 import io.meridian.engine.budget.Reservation;
 import io.meridian.engine.budget.Use;
@@ -25,7 +26,7 @@ public final class KeyChanges {
      * overhead per key, within its database's share of the node's memory budget. Even if that is used up, an
      * index may hold as much as all indexes leave of 1/{GUARANTEED_DIVISOR} of it | The index is compared with all keys
      */
-    private static final long PENDING_BYTES_MAX = 8L << 20;
+    private static final Threshold PENDING_BYTES_MAX = new Threshold("pending key change bytes", 8 << 20, 4 << 10);
 
     /** Lost changes restart a scan, so without this no scan would end while keys change and the budget is used up. */
     private static final int GUARANTEED_DIVISOR = 16;
@@ -118,7 +119,7 @@ public final class KeyChanges {
             }
             bytes += KEY_OVERHEAD_BYTES + key.length();
             heldBytes += KEY_OVERHEAD_BYTES + TAKEN_BYTES + key.length();
-            if (bytes > PENDING_BYTES_MAX || !tryCount(memory)) {
+            if (bytes > PENDING_BYTES_MAX.get() || !tryCount(memory)) {
                 overflow();
             }
             return pending.size() % backlog == 0;

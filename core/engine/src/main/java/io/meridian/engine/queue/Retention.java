@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue;
 
+import io.meridian.engine.Threshold;
 import io.meridian.engine.ordered.Alarms;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
@@ -27,7 +28,7 @@ public final class Retention {
     private static final int LETTERS_MAX = 1_000;
 
     /** Enough to keep up with a {@link Sync} that settles a thousand messages, each of which has three events. */
-    private static final int ROWS_MAX = 8_000;
+    private static final Threshold ROWS_MAX = new Threshold("queue rows removed per write", 8_000, 4);
 
     private static final long STEP_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
@@ -69,7 +70,7 @@ public final class Retention {
             queue.deadLetters().remove(queue.deadLetters().oldest().orElseThrow());
         }
         int rows = 0;
-        while (rows < ROWS_MAX && queue.totals().logBytes > 0) {
+        while (rows < ROWS_MAX.get() && queue.totals().logBytes > 0) {
             Tables.Row<Retired> oldest = oldestRetired();
             if (expiryOf(oldest.value()) > queue.nowMillis()) {
                 return;

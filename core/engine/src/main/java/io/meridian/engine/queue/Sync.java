@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue;
 
+import io.meridian.engine.Threshold;
 import io.meridian.engine.command.Replay;
 import io.meridian.engine.queue.model.Attempt;
 import io.meridian.engine.queue.model.Claim;
@@ -45,7 +46,7 @@ public record Sync(
      * claims of an expired lease, and {DatabaseDispatch.REPORT_BYTES} of results or a single larger one | The next
      * write continues
      */
-    private static final int ALARMS_MAX = 1_000;
+    private static final Threshold ALARMS_MAX = new Threshold("queue alarms per write", 1_000, 2);
 
     private static final int TICKS_MAX = 100;
 
@@ -89,7 +90,7 @@ public record Sync(
     /** Returns how many leases have expired. */
     private int handleAlarms(QueueState queue, Leases own) {
         int expiredLeases = 0;
-        for (int i = 0; i < ALARMS_MAX && queue.dueTicks().size() < TICKS_MAX; i++) {
+        for (int i = 0; i < ALARMS_MAX.get() && queue.dueTicks().size() < TICKS_MAX; i++) {
             Alarm alarm = queue.alarms().takeDue(queue.nowMillis()).orElse(null);
             if (alarm == null) {
                 break;

@@ -2,6 +2,7 @@
 package io.meridian.engine.topic;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.segment.BatchHeader;
@@ -18,6 +19,9 @@ import java.util.stream.Stream;
 public final class PartitionLog {
     /** The most segments that one step deletes. Changing any of these constants needs a feature level. */
     public static final int DELETIONS_MAX = 64;
+
+    /** Caps a topic's segment.bytes. Only the simulator does so, since its topics are below that setting's minimum. */
+    private static final Threshold SEGMENT_BYTES = new Threshold("topic segment bytes", Integer.MAX_VALUE, 1 << 10);
 
     /** A segment of this size can always be rolled, and each of them entitles the database to one more file. */
     private static final int AMPLE_SEGMENT_BYTES = 16 << 20;
@@ -124,7 +128,7 @@ public final class PartitionLog {
 
     private boolean mustRoll(Segment active, BatchHeader batch) {
         TopicConfig config = topic.config();
-        boolean isWanted = active.length() + batch.totalBytes() > config.segmentBytes()
+        boolean isWanted = active.length() + batch.totalBytes() > Math.min(config.segmentBytes(), SEGMENT_BYTES.get())
                 || state.nowMillis() - active.createdMillis() >= config.segmentMillis();
         return isWanted && maySeal(active);
     }

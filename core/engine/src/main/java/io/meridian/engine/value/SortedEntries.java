@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.value;
 
+import io.meridian.engine.Threshold;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -15,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * before a chunk. Copies of a long list share its chunks until they change.
  */
 public final class SortedEntries {
-    private static final int CHUNK_MAX = 256;
+    private static final Threshold CHUNK_MAX = new Threshold("sorted chunk entries", 256, 8);
     // Up to this many chunks are copied at once, which saves the flags and takes microseconds.
-    private static final int COPIED_CHUNKS_MAX = 16;
+    private static final Threshold COPIED_CHUNKS_MAX = new Threshold("sorted chunks copied at once", 16, 1);
     // This object and its three arrays, sized for one chunk.
     private static final int OBJECT_BYTES = 40 + 3 * 24;
     // An empty chunk array, and the chunk's elements in the three arrays.
@@ -35,7 +36,8 @@ public final class SortedEntries {
 
     /** @param sorted the entries in order; the outer array is copied */
     public SortedEntries(byte[][] sorted) {
-        int each = CHUNK_MAX * 3 / 4;
+        // An empty list may be a constant, whose initializer must not read a threshold.
+        int each = sorted.length == 0 ? 1 : CHUNK_MAX.get() * 3 / 4;
         this.count = (sorted.length + each - 1) / each;
         this.chunks = new byte[Math.max(1, count)][][];
         this.lengths = new int[chunks.length];
@@ -51,7 +53,7 @@ public final class SortedEntries {
     private SortedEntries(SortedEntries other) {
         this.count = other.count;
         this.chunks = new byte[Math.max(1, count)][][];
-        if (count <= COPIED_CHUNKS_MAX) {
+        if (count <= COPIED_CHUNKS_MAX.get()) {
             for (int i = 0; i < count; i++) {
                 chunks[i] = Arrays.copyOf(other.chunks[i], other.lengths[i]);
             }
@@ -114,7 +116,7 @@ public final class SortedEntries {
 
     /** The heap bytes for this many entries at average chunk fill, excluding the entries themselves. */
     public static long memoryBytes(long size) {
-        return OBJECT_BYTES + size * 11 / 2 + size / (CHUNK_MAX * 3 / 4) * CHUNK_BYTES;
+        return OBJECT_BYTES + size * 11 / 2 + size / (CHUNK_MAX.standard() * 3 / 4) * CHUNK_BYTES;
     }
 
     public byte[] at(int index) {
@@ -244,9 +246,9 @@ public final class SortedEntries {
         // At a chunk boundary, append to the earlier chunk.
         int chunk = index == 0 ? 0 : chunkAt(index - 1);
         int at = index - before(chunk);
-        if (lengths[chunk] == CHUNK_MAX) {
+        if (lengths[chunk] == CHUNK_MAX.get()) {
             // When appending, keep the old chunk nearly full.
-            int left = index == size ? CHUNK_MAX - 1 : CHUNK_MAX / 2;
+            int left = index == size ? CHUNK_MAX.get() - 1 : CHUNK_MAX.get() / 2;
             split(chunk, left);
             if (at > left) {
                 chunk++;
@@ -256,7 +258,7 @@ public final class SortedEntries {
         byte[][] entries = toChange(chunk);
         int length = lengths[chunk];
         if (length == entries.length) {
-            entries = Arrays.copyOf(entries, Math.min(CHUNK_MAX, length + (length >> 2) + 4));
+            entries = Arrays.copyOf(entries, Math.min(CHUNK_MAX.get(), length + (length >> 2) + 4));
             chunks[chunk] = entries;
         }
         System.arraycopy(entries, at, entries, at + 1, length - at);
@@ -364,8 +366,8 @@ public final class SortedEntries {
         System.arraycopy(chunks, chunk + 1, chunks, chunk + 2, count - chunk - 1);
         System.arraycopy(lengths, chunk + 1, lengths, chunk + 2, count - chunk - 1);
         byte[][] whole = chunks[chunk];
-        chunks[chunk + 1] = Arrays.copyOfRange(whole, left, CHUNK_MAX);
-        lengths[chunk + 1] = CHUNK_MAX - left;
+        chunks[chunk + 1] = Arrays.copyOfRange(whole, left, CHUNK_MAX.get());
+        lengths[chunk + 1] = CHUNK_MAX.get() - left;
         chunks[chunk] = Arrays.copyOf(whole, left);
         lengths[chunk] = left;
         count++;

@@ -69,7 +69,7 @@ class ColdValuesTest {
 
     private static void spillAll(ColdValues cold) {
         while (cold.spillableBytes() > 0) {
-            HeapStorage.complete(cold.beginSpill(Spill.BYTES_MAX).orElseThrow());
+            HeapStorage.complete(cold.beginSpill(Spill.BYTES_MAX.standard()).orElseThrow());
         }
     }
 
@@ -133,7 +133,7 @@ class ColdValuesTest {
         state.useClock().seconds(60);
         IntStream.range(25, 100).forEach(i -> run("GET k" + i));
 
-        HeapStorage.complete(cold.beginSpill(Spill.BYTES_MAX).orElseThrow());
+        HeapStorage.complete(cold.beginSpill(Spill.BYTES_MAX.standard()).orElseThrow());
 
         assertThat(IntStream.range(0, 100).filter(i -> cold.stubOf(0, 0, Bytes.of("k" + i)) != null))
                 .hasSize(25)

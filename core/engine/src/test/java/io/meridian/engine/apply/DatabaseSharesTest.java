@@ -95,7 +95,7 @@ final class DatabaseSharesTest {
     @Test
     @Tag("long")
     void aFullEntryOfScriptsThatFinishIsNotRefused() {
-        for (int i = 0; i < CommandBatch.COMMANDS_MAX; i++) {
+        for (int i = 0; i < CommandBatch.COMMANDS_MAX.standard(); i++) {
             add(NOISY, "EVAL", COUNT, "0", "10000");
         }
 
@@ -183,7 +183,7 @@ final class DatabaseSharesTest {
             var _ = run();
         }
 
-        assertThat(state.recentReplies().bytes()).isLessThanOrEqualTo(DedupTable.ORIGIN_BYTES_MAX);
+        assertThat(state.recentReplies().bytes()).isLessThanOrEqualTo(DedupTable.ORIGIN_BYTES_MAX.standard());
         assertThat(run(oldest)).containsExactly(Errors.REPLY_NOT_KEPT, Reply.ONE);
     }
 

@@ -68,7 +68,7 @@ class DedupTableTest {
         assertThat(recent.find(5, 1)).isEmpty();
         assertThat(recent.find(5, 2)).hasSize(DedupTable.BATCH_BYTES_MAX);
 
-        for (int i = 3; recent.bytes() + DedupTable.BATCH_BYTES_MAX <= DedupTable.ORIGIN_BYTES_MAX; i++) {
+        for (int i = 3; recent.bytes() + DedupTable.BATCH_BYTES_MAX <= DedupTable.ORIGIN_BYTES_MAX.standard(); i++) {
             keep(5, i, DedupTable.BATCH_BYTES_MAX);
         }
         keep(5, 1000, 1);
@@ -80,7 +80,8 @@ class DedupTableTest {
                 keep(origin, i, DedupTable.BATCH_BYTES_MAX);
             }
         }
-        assertThat(recent.bytes()).isBetween(DedupTable.BYTES_MAX / 2L, (long) DedupTable.BYTES_MAX);
+        assertThat(recent.bytes())
+                .isBetween(DedupTable.BYTES_MAX.standard() / 2L, (long) DedupTable.BYTES_MAX.standard());
         assertThat(recent.find(39, 1)).isNotEmpty();
         assertThat(recent.find(6, 1)).isEmpty();
     }

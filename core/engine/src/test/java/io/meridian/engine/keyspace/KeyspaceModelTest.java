@@ -62,7 +62,10 @@ class KeyspaceModelTest {
         }
 
         space.held().table.check();
-        assertThat(grown).isBetween(100_000 / TableSegment.COUNT_MAX, 100_000 / (TableSegment.COUNT_MAX / 2 - 50));
+        assertThat(grown)
+                .isBetween(
+                        100_000 / TableSegment.COUNT_MAX.standard(),
+                        100_000 / (TableSegment.COUNT_MAX.standard() / 2 - 50));
         assertThat(space.held().table.segments()).isEqualTo(1);
         assertThat(space.size()).isEqualTo(20);
         assertThat(space.exists(Bytes.of("key5000"))).isTrue();

@@ -2,6 +2,7 @@
 package io.meridian.index.collection;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.Xxh3;
 import io.meridian.engine.family.vector.IndexedRecords;
 import io.meridian.engine.index.IndexDefinition;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds the changed records of a collection by comparing two frozen copies, which share what has not changed. */
 final class RecordSource implements DocumentSource {
     /** The records of one slice of a scan. */
-    private static final int SCAN_STEPS = 1_024;
+    private static final Threshold SCAN_STEPS = new Threshold("index slice records", 1_024, 8);
 
     /** The comparisons of any other slice, which should be complete. They take some 30 ms at most. */
     private static final int CHANGE_STEPS = 100_000;
@@ -83,7 +84,7 @@ final class RecordSource implements DocumentSource {
             next = records.visitChanges(
                             base,
                             next,
-                            base == null ? SCAN_STEPS : CHANGE_STEPS,
+                            base == null ? SCAN_STEPS.get() : CHANGE_STEPS,
                             (id, vector) -> found.add(new Change(
                                     id, () -> Optional.ofNullable(vector).map(encoded -> versionOf(records, encoded)))))
                     .orElse(null);

@@ -20,10 +20,13 @@ import org.apache.lucene.store.IOContext;
  * vectors are searchable some fifteen times sooner than they could be linked.
  */
 final class GraphsInMerges extends KnnVectorsFormat {
-    /** Lucene builds no graph where a search for this many candidates would visit every vector: up to about 2,000. */
-    private static final int SMALL_SEGMENT_BEAM = 256;
+    /**
+     * Lucene builds no graph where a search with a given beam would visit every vector. A beam of
+     * {@link LinkingMergePolicy#LINKED_DOCUMENTS_MIN} divided by this puts that size just below the policy's.
+     */
+    private static final int DOCUMENTS_PER_BEAM = 8;
 
-    /** The same for a beam that no flushed segment exceeds. */
+    /** A beam with which no flushed segment gets a graph. */
     private static final int NO_GRAPH = 1 << 26;
 
     static final KnnVectorsFormat FLAT =
@@ -52,7 +55,7 @@ final class GraphsInMerges extends KnnVectorsFormat {
                 LINKED_VECTORS.fieldsWriter(state),
                 1,
                 null,
-                SMALL_SEGMENT_BEAM);
+                LinkingMergePolicy.LINKED_DOCUMENTS_MIN.get() / DOCUMENTS_PER_BEAM);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.meridian.index.files;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.codec.Codec;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class IndexCopies {
     private static final Logger LOG = LoggerFactory.getLogger(IndexCopies.class);
     private static final Codec<Request> REQUESTS = Codec.of(Request.class);
-    private static final int CHUNK_BYTES = 1 << 20;
+    private static final Threshold CHUNK_BYTES = new Threshold("index copy chunk bytes", 1 << 20, 4 << 10);
     private static final int ATTEMPTS = 3;
 
     /**
@@ -126,7 +127,7 @@ public final class IndexCopies {
     private static Reply read(Path file, long offset) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             in.skipNBytes(offset);
-            return new Reply.Bulk(Bytes.of(in.readNBytes(CHUNK_BYTES)));
+            return new Reply.Bulk(Bytes.of(in.readNBytes(CHUNK_BYTES.get())));
         }
     }
 
@@ -165,14 +166,14 @@ public final class IndexCopies {
 
     private boolean fetch(String node, String folder, String file) throws IOException {
         try (OutputStream out = Files.newOutputStream(child(child(root, folder), file))) {
-            for (long offset = 0; mayContinue.getAsBoolean() && isFastEnough(); offset += CHUNK_BYTES) {
+            for (long offset = 0; mayContinue.getAsBoolean() && isFastEnough(); offset += CHUNK_BYTES.get()) {
                 if (!(peers.ask(node, REQUESTS.encode(new Request(folder, file, offset)))
                         instanceof Reply.Bulk(Bytes chunk))) {
                     return false;
                 }
                 out.write(chunk.array(), chunk.offset(), chunk.length());
                 copiedBytes += chunk.length();
-                if (chunk.length() < CHUNK_BYTES) {
+                if (chunk.length() < CHUNK_BYTES.get()) {
                     return true;
                 }
             }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.index.files;
 
+import io.meridian.engine.Threshold;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,7 +22,7 @@ import org.apache.lucene.index.SegmentInfos;
  */
 final class LinkingMergePolicy extends FilterMergePolicy {
     /** A segment with fewer documents is scanned about as fast as its graph would be searched. */
-    static final int LINKED_DOCUMENTS_MIN = 2_048;
+    static final Threshold LINKED_DOCUMENTS_MIN = new Threshold("least vectors in a graph", 2_048, 24);
 
     /** A linked segment joins a merge unless it is this many times as large as the rest, so that few remain. */
     private static final int SIZE_RATIO = 3;
@@ -59,7 +60,7 @@ final class LinkingMergePolicy extends FilterMergePolicy {
         List<SegmentCommitInfo> idle = new ArrayList<>(segments.asList());
         idle.removeAll(context.getMergingSegments());
         idle.sort(Comparator.comparingInt(segment -> segment.info.maxDoc()));
-        boolean isLinking = documents(context.getMergingSegments()) >= LINKED_DOCUMENTS_MIN;
+        boolean isLinking = documents(context.getMergingSegments()) >= LINKED_DOCUMENTS_MIN.get();
         List<SegmentCommitInfo> chosen = isLinking ? List.of() : toLink(idle, context);
         if (chosen.isEmpty()) {
             chosen = small(idle);
@@ -76,7 +77,7 @@ final class LinkingMergePolicy extends FilterMergePolicy {
 
     private int documentsMax(List<SegmentCommitInfo> idle) {
         int documents = (int) Math.min(MERGED_DOCUMENTS_MAX, documents(idle));
-        while (documents > 4 * LINKED_DOCUMENTS_MIN && !hasMemoryFor.test(documents)) {
+        while (documents > 4 * LINKED_DOCUMENTS_MIN.get() && !hasMemoryFor.test(documents)) {
             documents = documents / 4 * 3;
         }
         return documents;
@@ -94,7 +95,7 @@ final class LinkingMergePolicy extends FilterMergePolicy {
                 documents += size;
             }
         }
-        if (documents < LINKED_DOCUMENTS_MIN) {
+        if (documents < LINKED_DOCUMENTS_MIN.get()) {
             return List.of();
         }
         for (SegmentCommitInfo segment : idle) {
@@ -123,14 +124,14 @@ final class LinkingMergePolicy extends FilterMergePolicy {
     }
 
     static boolean isLinked(SegmentCommitInfo segment) {
-        return segment.info.maxDoc() >= LINKED_DOCUMENTS_MIN
+        return segment.info.maxDoc() >= LINKED_DOCUMENTS_MIN.get()
                 && IndexWriter.SOURCE_MERGE.equals(segment.info.getDiagnostics().get(IndexWriter.SOURCE));
     }
 
     /** The smallest segments, if there are many, and together they are too small to be linked. */
     private static List<SegmentCommitInfo> small(List<SegmentCommitInfo> idle) {
         List<SegmentCommitInfo> smallest = idle.subList(0, Math.min(idle.size(), SMALL_SEGMENTS_MAX));
-        return smallest.size() == SMALL_SEGMENTS_MAX && documents(smallest) < LINKED_DOCUMENTS_MIN
+        return smallest.size() == SMALL_SEGMENTS_MAX && documents(smallest) < LINKED_DOCUMENTS_MIN.get()
                 ? smallest
                 : List.of();
     }

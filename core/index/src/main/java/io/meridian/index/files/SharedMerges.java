@@ -40,7 +40,7 @@ final class SharedMerges extends MergeScheduler {
                 return;
             }
             merges.put(merge, new AtomicBoolean());
-            boolean isSmall = merge.totalNumDocs() < LinkingMergePolicy.LINKED_DOCUMENTS_MIN;
+            boolean isSmall = merge.totalNumDocs() < LinkingMergePolicy.LINKED_DOCUMENTS_MIN.get();
             (isSmall ? threads.small() : threads.large()).execute(() -> run(source, merge));
         }
     }

@@ -4,6 +4,7 @@ package io.meridian.index.source;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CommandException;
 import io.meridian.engine.EntryContext;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.Xxh3;
 import io.meridian.engine.family.hash.HashValue;
 import io.meridian.engine.family.json.document.JsonValue;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** The source of an index whose documents are the hashes, JSON values or strings with some prefixes. */
 public final class KeySource implements DocumentSource {
     /** One hold of the group's lock scans this many keys. */
-    private static final int SLICE_KEYS = 512;
+    private static final Threshold SLICE_KEYS = new Threshold("index slice keys", 512, 16);
 
     /** It ends earlier once its values have this size. */
     private static final long SLICE_BYTES = 4L << 20;
@@ -86,7 +87,11 @@ public final class KeySource implements DocumentSource {
             close();
             pending = stored.changes()
                     .subscribe(
-                            definition::covers, SLICE_KEYS, context.onBacklog(), context.budget(), context.database());
+                            definition::covers,
+                            SLICE_KEYS.get(),
+                            context.onBacklog(),
+                            context.budget(),
+                            context.database());
             changes = pending;
             cursor = 0;
         }
@@ -94,7 +99,7 @@ public final class KeySource implements DocumentSource {
         boolean wasScanning = cursor >= 0;
         List<Change> scanned = scan(stored, nowMillis);
         // Taking all at once completes the slice, however fast the keys change. During a scan it cannot be complete.
-        int changedMax = cursor < 0 ? Integer.MAX_VALUE : SLICE_KEYS;
+        int changedMax = cursor < 0 ? Integer.MAX_VALUE : SLICE_KEYS.get();
         List<Change> changed = new ArrayList<>();
         while (changed.size() < changedMax) {
             Bytes due = deadlines.poll(nowMillis);
@@ -111,7 +116,7 @@ public final class KeySource implements DocumentSource {
     private List<Change> scan(StoredKeys stored, long nowMillis) {
         List<Change> scanned = new ArrayList<>();
         sliceBytes = 0;
-        for (int keys = 0; cursor >= 0 && keys < SLICE_KEYS && sliceBytes < SLICE_BYTES; keys += SCAN_STEP_KEYS) {
+        for (int keys = 0; cursor >= 0 && keys < SLICE_KEYS.get() && sliceBytes < SLICE_BYTES; keys += SCAN_STEP_KEYS) {
             long next = stored.scan(cursor, SCAN_STEP_KEYS, key -> {
                 if (definition.covers(key)) {
                     scanned.add(freeze(stored, key.copy(), nowMillis));

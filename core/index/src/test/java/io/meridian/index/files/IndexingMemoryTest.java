@@ -31,7 +31,7 @@ class IndexingMemoryTest {
                 .isEqualTo(40_000);
         assertThat(firstMergeOf(documents -> memory.hasRoomForGraph(documents, 100)))
                 .isBetween(10_000, 18_000);
-        assertThat(firstMergeOf(_ -> false)).isBetween(LinkingMergePolicy.LINKED_DOCUMENTS_MIN, 8_192);
+        assertThat(firstMergeOf(_ -> false)).isBetween(LinkingMergePolicy.LINKED_DOCUMENTS_MIN.standard(), 8_192);
     }
 
     private static int firstMergeOf(IntPredicate hasMemoryFor) throws IOException {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.queue.dispatch;
 
+import io.meridian.engine.Threshold;
 import io.meridian.engine.queue.Sync;
 
 /**
@@ -9,13 +10,13 @@ import io.meridian.engine.queue.Sync;
  */
 final class ClaimBatchSize {
     private static final int REQUESTS_MIN = 16;
-    private static final int REQUESTS_MAX = 256;
+    private static final Threshold REQUESTS_MAX = new Threshold("claims per write", 256, 2);
     private static final long BYTES_MIN = 64 << 10;
     private static final long BYTES_MAX = 16 << 20;
     private static final int GROWTH = 4;
 
     private final Capacity.Share share;
-    private int requests = REQUESTS_MIN;
+    private int requests = Math.min(REQUESTS_MIN, REQUESTS_MAX.get());
     private long bytes = BYTES_MIN;
 
     /** The size of the next message, if it has not fitted the last grant. */
@@ -59,7 +60,7 @@ final class ClaimBatchSize {
     /** Asks for more next time if a Sync has used all of its grant. */
     void adapt(Grant grant, Sync.Result result) {
         if (result.claims().size() == grant.requests) {
-            requests = Math.min(REQUESTS_MAX, requests * GROWTH);
+            requests = Math.min(REQUESTS_MAX.get(), requests * GROWTH);
         }
         neededBytes = result.neededBytes();
         if (neededBytes > 0) {

@@ -42,7 +42,7 @@ final class DatabaseDispatch implements GroupOutbox.Source {
     /** The limit on the size of the attempts in one Sync, and the lower limit on a full disk. */
     private static final long REPORT_BYTES = 1 << 20;
 
-    private static final long DISK_FULL_REPORT_BYTES = CommandBatch.BYTES_MAX / 4;
+    private static final long DISK_FULL_REPORT_BYTES = CommandBatch.BYTES_MAX.standard() / 4;
 
     /** How often the alarms of a database are handled while it can claim nothing for lack of capacity. */
     private static final long STARVED_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -32,7 +32,7 @@ final class GroupOutbox {
     private static final int DATABASES_MAX = 32;
 
     /** A batch that has reached this size takes no further database, so that a full disk still admits it. */
-    private static final int BATCH_BYTES = CommandBatch.BYTES_MAX / 2;
+    private static final int BATCH_BYTES = CommandBatch.BYTES_MAX.standard() / 2;
 
     /** Short enough to try another leader before a lease ends. The local replica fails a lost batch by itself. */
     private static final long REMOTE_ANSWER_NANOS = TimeUnit.SECONDS.toNanos(3);

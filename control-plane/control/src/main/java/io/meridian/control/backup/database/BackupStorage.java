@@ -6,6 +6,7 @@ import io.meridian.control.backup.Targets;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.FeatureLevels;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.family.dump.RdbImport;
 import io.meridian.engine.family.dump.RestoreCommands;
 import io.meridian.engine.family.dump.ValueCheck;
@@ -52,7 +53,7 @@ import org.slf4j.LoggerFactory;
 final class BackupStorage implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackupStorage.class);
 
-    static final int CHUNK_BYTES = 4 << 20;
+    static final Threshold CHUNK_BYTES = new Threshold("database backup chunk bytes", 4 << 20, 4 << 10);
 
     /** Below feature level 4 each value must be decoded before the database is emptied, in up to 1/N of the heap. */
     private static final int HEAP_PER_REQUIRED_VALUE = 4;
@@ -290,7 +291,7 @@ final class BackupStorage implements AutoCloseable {
                     ? new ValueCheck(level, decodesValues ? held::checkBytesMax : () -> 0, true)
                     : new ValueCheck(level, memory.heapBytes() / HEAP_PER_REQUIRED_VALUE);
             LongConsumer guard = commandBytes -> {
-                if (commandBytes > CHUNK_BYTES) {
+                if (commandBytes > CHUNK_BYTES.get()) {
                     commands.expectLarge();
                 }
                 held.command(commandBytes);

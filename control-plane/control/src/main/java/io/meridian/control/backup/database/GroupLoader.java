@@ -5,6 +5,7 @@ import io.meridian.control.common.LeaderTasks;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.FeatureLevels;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.database.RestoreLock;
 import io.meridian.engine.database.RestoreLock.Stage;
 import io.meridian.engine.family.dump.ImportBatch;
@@ -18,7 +19,7 @@ import java.util.List;
  */
 final class GroupLoader {
     /** A batch is about the size of one log entry. */
-    private static final int BATCH_BYTES = 256 << 10;
+    private static final Threshold BATCH_BYTES = new Threshold("restore batch bytes", 256 << 10, 4 << 10);
 
     private final LockCalls calls;
     private final long id;
@@ -48,7 +49,7 @@ final class GroupLoader {
     }
 
     void add(int number, List<Bytes> args) {
-        if (batch.length() + ImportBatch.bytesOf(args) > BATCH_BYTES) {
+        if (batch.length() + ImportBatch.bytesOf(args) > BATCH_BYTES.get()) {
             flush();
         }
         if (added++ >= applied) {

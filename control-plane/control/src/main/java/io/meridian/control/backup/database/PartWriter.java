@@ -155,7 +155,7 @@ final class PartWriter {
     private List<Segment> export(Layout layout, BackupStorage.Upload upload) throws InterruptedException {
         try (DatabaseWalk walk = replica.awaitWalk(database, WAIT, this::requireWanted)
                 .orElseThrow(() -> timedOut("is busy with a snapshot, a digest or an export"))) {
-            RdbExport rdb = new RdbExport(layout, BackupStorage.CHUNK_BYTES);
+            RdbExport rdb = new RdbExport(layout, BackupStorage.CHUNK_BYTES.get());
             rdb.writeFile(
                     replica.group(),
                     walk.cursor(),

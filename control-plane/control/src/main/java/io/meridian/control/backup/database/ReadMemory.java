@@ -30,7 +30,7 @@ final class ReadMemory implements AutoCloseable {
     private static final int COMMAND_COPIES = 4;
 
     /** A chunk as it is stored and decrypted, and the one before it. */
-    private static final long CHUNKS_BYTES = 3L * BackupStorage.CHUNK_BYTES;
+    private static final long CHUNKS_BYTES = 3L * BackupStorage.CHUNK_BYTES.standard();
 
     /** The budget is told of a command's size in steps of this many bytes. */
     private static final long STEP_BYTES = 1 << 20;

@@ -5,6 +5,7 @@ import io.meridian.engine.Args;
 import io.meridian.engine.ByteWriter;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.FeatureLevels;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.codec.ZlibChunks;
 import io.meridian.engine.keyspace.OutboundKeys;
 import java.util.function.LongFunction;
@@ -15,11 +16,11 @@ import java.util.function.LongFunction;
  */
 public final class MoveChunks {
     /** A chunk plus the command around it fits into one log entry. */
-    public static final int CHUNK_BYTES = 240 << 10;
+    public static final Threshold CHUNK_BYTES = new Threshold("move chunk bytes", 240 << 10, 2 << 10);
 
     private final boolean compresses;
     private final Target target;
-    private final ByteWriter out = ByteWriter.chunked(CHUNK_BYTES, _ -> sendMore());
+    private final ByteWriter out = ByteWriter.chunked(CHUNK_BYTES.get(), _ -> sendMore());
     private final ZlibChunks.Compressor zlib = new ZlibChunks.Compressor();
     private long sentBytes;
 

@@ -6,6 +6,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.CorruptBytesException;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Numbers;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.command.Spec;
 import io.meridian.engine.family.array.RdbArray;
 import io.meridian.engine.family.dump.CollectionSplitter.Encoding;
@@ -41,7 +42,7 @@ public final class RdbImport {
     private static final int VALKEY_EXPIRING_HASH = 22;
 
     /** Larger collections are split into parts, so that none exceeds RESTORE's element limit. */
-    private static final int PART_BYTES = 1 << 20;
+    private static final Threshold PART_BYTES = new Threshold("imported part bytes", 1 << 20, 1 << 10);
 
     /** Each part of a hidden value copies the earlier ones, so there should be few. */
     private static final int HIDDEN_PART_BYTES = 16 << 20;
@@ -147,7 +148,7 @@ public final class RdbImport {
             throws IOException {
         int lineBytesMax = RdbExport.BACKUP_COMMAND_BYTES_MAX;
         RdbImport backup = new RdbImport(
-                file.from(0), lineBytesMax, check.takesValueParts() ? PART_BYTES : lineBytesMax, check, receiver);
+                file.from(0), lineBytesMax, check.takesValueParts() ? PART_BYTES.get() : lineBytesMax, check, receiver);
         backup.source = check.takesValueParts() ? file : null;
         backup.in.guardCapture(guard);
         return backup;
@@ -157,7 +158,7 @@ public final class RdbImport {
     private RdbImport(InputStream file, int lineBytesMax, int wholeBytesMax, ValueCheck check, Receiver receiver) {
         this.wholeBytesMax = wholeBytesMax;
         this.check = check;
-        this.partBytes = Math.min(PART_BYTES, lineBytesMax / 4);
+        this.partBytes = Math.min(PART_BYTES.get(), lineBytesMax / 4);
         // A part of a collection ends with an element of any size.
         this.in = new RdbInput(file, lineBytesMax + partBytes);
         this.lineBytesMax = lineBytesMax;

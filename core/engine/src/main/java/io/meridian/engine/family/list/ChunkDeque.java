@@ -92,7 +92,7 @@ final class ChunkDeque {
     long memoryBytes() {
         // The chunks at the ends have spare capacity for pushes.
         long spare = Math.min(bytes, SPARE_BELOW) / 4 + 16;
-        return ROW_BYTES + bytes + spare + longElementsBytes + bytes / ListChunk.BYTES_MAX * CHUNK_BYTES;
+        return ROW_BYTES + bytes + spare + longElementsBytes + bytes / ListChunk.BYTES_MAX.standard() * CHUNK_BYTES;
     }
 
     /** The number of chunks. */
@@ -307,7 +307,7 @@ final class ChunkDeque {
     private static int merged(ListChunk[] all) {
         int count = 0;
         for (ListChunk chunk : all) {
-            if (count > 0 && all[count - 1].bytes() + chunk.bytes() <= ListChunk.BYTES_MAX / 2) {
+            if (count > 0 && all[count - 1].bytes() + chunk.bytes() <= ListChunk.BYTES_MAX.get() / 2) {
                 all[count - 1] = all[count - 1].joined(chunk);
             } else if (chunk.count > 0) {
                 all[count++] = chunk;
@@ -352,7 +352,7 @@ final class ChunkDeque {
                 seen++;
             }
             boolean isValid = seen == chunk.count && seen > 0 && start(i) == elements;
-            if (!isValid || (chunk.bytes() > ListChunk.BYTES_MAX && seen > 1)) {
+            if (!isValid || (chunk.bytes() > ListChunk.BYTES_MAX.get() && seen > 1)) {
                 throw new IllegalStateException("chunk " + i + " has " + seen + " elements from " + start(i));
             }
             elements += seen;
@@ -379,7 +379,7 @@ final class ChunkDeque {
      */
     private static long overheadBytes(ListChunk chunk) {
         int length = chunk.bytes();
-        return length > ListChunk.BYTES_MAX ? HeapBytes.array(length) - length : 0;
+        return length > ListChunk.BYTES_MAX.standard() ? HeapBytes.array(length) - length : 0;
     }
 
     // Grows the arrays by half, with most of the new capacity at the end that needs it.

@@ -10,7 +10,7 @@ import java.util.List;
 final class ChunkWriter {
     private final List<ListChunk> chunks = new ArrayList<>();
     // The elements of the chunk being built.
-    private final byte[] open = new byte[ListChunk.BYTES_MAX];
+    private final byte[] open = new byte[ListChunk.BYTES_MAX.get()];
     private int openBytes;
     private int openCount;
 

@@ -2,6 +2,7 @@
 package io.meridian.engine.family.list;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.value.Packed;
 
 /**
@@ -15,7 +16,7 @@ import io.meridian.engine.value.Packed;
  */
 final class ListChunk {
     /** The size limit of a chunk with several elements, in bytes. */
-    static final int BYTES_MAX = 4096;
+    static final Threshold BYTES_MAX = new Threshold("list chunk bytes", 4096, 128);
 
     final byte[] array;
     final int from;

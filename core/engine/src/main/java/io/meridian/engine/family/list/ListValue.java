@@ -25,8 +25,6 @@ public final class ListValue implements Value {
     // A push copies an end chunk that it cannot append to if the chunk is at most this size; otherwise it starts a new
     // chunk.
     private static final int COPIED_BYTES_MAX = 512;
-    // The initial capacity of a new end chunk in a list with several chunks.
-    private static final int FRESH_BYTES = 1024;
     private static final int NOT_OWNED = -1;
     private static final int OBJECT_BYTES = 24;
     // Redis' list-max-listpack-size of -2.
@@ -88,7 +86,7 @@ public final class ListValue implements Value {
                 return;
             }
         }
-        byte[] array = new byte[Math.max(need, deque.isEmpty() ? 0 : FRESH_BYTES)];
+        byte[] array = new byte[freshBytes(need)];
         ListChunk.write(array, array.length - need, element);
         deque.addFirst(new ListChunk(array, array.length - need, array.length, 1));
         ownFirst();
@@ -114,7 +112,7 @@ public final class ListValue implements Value {
                 return;
             }
         }
-        byte[] array = new byte[Math.max(need, deque.isEmpty() ? 0 : FRESH_BYTES)];
+        byte[] array = new byte[freshBytes(need)];
         ListChunk.write(array, 0, element);
         deque.addLast(new ListChunk(array, 0, need, 1));
         ownLast();
@@ -429,14 +427,14 @@ public final class ListValue implements Value {
         int need = ListChunk.bytesFor(element);
         byte[] headArray = deque.first().array;
         byte[] tailArray = deque.last().array;
-        if (chunk.bytes() - (end - start) + need <= ListChunk.BYTES_MAX || inside + after == 0) {
+        if (chunk.bytes() - (end - start) + need <= ListChunk.BYTES_MAX.get() || inside + after == 0) {
             deque.replace(at, chunk.spliced(start, end, removed, element));
         } else {
             ListChunk left = chunk.slice(chunk.from, start, inside);
             ListChunk right = chunk.slice(end, chunk.to, after);
-            if (left.count > 0 && left.bytes() + need <= ListChunk.BYTES_MAX) {
+            if (left.count > 0 && left.bytes() + need <= ListChunk.BYTES_MAX.get()) {
                 deque.replace(at, left.spliced(left.to, left.to, 0, element), right);
-            } else if (right.count > 0 && right.bytes() + need <= ListChunk.BYTES_MAX) {
+            } else if (right.count > 0 && right.bytes() + need <= ListChunk.BYTES_MAX.get()) {
                 deque.replace(at, left, right.spliced(right.from, right.from, 0, element));
             } else {
                 deque.replace(at, left, ListChunk.of(element), right);
@@ -445,15 +443,20 @@ public final class ListValue implements Value {
         disownUnless(headArray, tailArray);
     }
 
+    /** The capacity of a new end chunk. It has room for more elements only in a list with several chunks. */
+    private int freshBytes(int need) {
+        return Math.max(need, deque.isEmpty() ? 0 : ListChunk.BYTES_MAX.get() / 4);
+    }
+
     /** Whether a push copies the end chunk into a larger array instead of starting a new chunk. */
     private static boolean isCopied(ListChunk chunk, int need, boolean isOwned) {
         // An owned chunk is full at this point. It grows by half, so the copy is amortized over the pushes.
-        return (isOwned || chunk.bytes() <= COPIED_BYTES_MAX) && chunk.bytes() + need <= ListChunk.BYTES_MAX;
+        return (isOwned || chunk.bytes() <= COPIED_BYTES_MAX) && chunk.bytes() + need <= ListChunk.BYTES_MAX.get();
     }
 
     private static int spareFor(ListChunk chunk, int need) {
         int used = chunk.bytes() + need;
-        return Math.min(ListChunk.BYTES_MAX - used, (used >> 1) + 16);
+        return Math.min(ListChunk.BYTES_MAX.get() - used, (used >> 1) + 16);
     }
 
     // Takes ownership of a new end array's spare capacity, on each side that is an end of the list.

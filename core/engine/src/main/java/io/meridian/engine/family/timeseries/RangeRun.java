@@ -4,6 +4,7 @@ package io.meridian.engine.family.timeseries;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.keyspace.KeyspaceView;
 import io.meridian.engine.lock.LockPause;
 import io.meridian.engine.query.DeferredRead;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RangeRun {
     /** A query reads this many samples and buckets under the lock, which takes a few milliseconds. */
-    private static final long LOCKED_VISITS_MAX = 10_000;
+    private static final Threshold LOCKED_VISITS_MAX = new Threshold("samples read under the lock", 10_000, 8);
 
     /** Once the collected series take this much heap, they are read at once, under the lock. */
     private static final long COLLECTED_BYTES_MAX = 16L << 20;
@@ -60,7 +61,7 @@ final class RangeRun {
             output.expect(series, query.knownRows(series));
         }
         visits += keys.mayDefer() ? query.visitsAtMost(series) : 0;
-        if (visits <= LOCKED_VISITS_MAX) {
+        if (visits <= LOCKED_VISITS_MAX.get()) {
             output.add(key, series, keys::chargeWork);
             return;
         }

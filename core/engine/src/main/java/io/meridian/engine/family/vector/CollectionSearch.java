@@ -4,6 +4,7 @@ package io.meridian.engine.family.vector;
 import io.meridian.engine.Args;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.Reply;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.index.FrozenSearch;
 import io.meridian.engine.index.IndexRequest;
 import io.meridian.engine.keyspace.KeyspaceView;
@@ -22,10 +23,10 @@ final class CollectionSearch {
      * Limit (search): Records of a namespace that are searched exactly | {EXACT_MAX}, and any number in a transaction
      * or script, or while its graph is built | A graph suggests the hits
      */
-    private static final int EXACT_MAX = 2_000;
+    private static final Threshold EXACT_MAX = new Threshold("records searched exactly", 2_000, 16);
 
     /** A search leaves the lock rather than work more than this, which takes a few milliseconds. */
-    private static final long LOCKED_UNITS_MAX = 50_000;
+    private static final Threshold LOCKED_UNITS_MAX = new Threshold("vector work under the lock", 50_000, 100);
 
     /** The graph is asked again for this many times as many candidates while too few match. */
     private static final int WIDENING = 8;
@@ -65,9 +66,9 @@ final class CollectionSearch {
             Bytes namespace,
             int beam,
             BiFunction<V, CollectionSearch, Reply> rest) {
-        boolean isSmall = collection.recordsOf(namespace).size() <= EXACT_MAX;
+        boolean isSmall = collection.recordsOf(namespace).size() <= EXACT_MAX.get();
         if (isSmall || !keys.mayDefer()) {
-            long unitsMax = keys.mayDefer() ? keys.workUnits() + LOCKED_UNITS_MAX : Long.MAX_VALUE;
+            long unitsMax = keys.mayDefer() ? keys.workUnits() + LOCKED_UNITS_MAX.get() : Long.MAX_VALUE;
             LongConsumer work = units -> {
                 keys.chargeWork(units);
                 if (keys.workUnits() > unitsMax) {
