@@ -84,6 +84,8 @@ final class DedupTable {
         }
 
         void insert(int position, long sequence, byte[] kept) {
+            assert position == head || sequences[position - 1] < sequence : "sequences ascend";
+            assert position == tail || sequence < sequences[position] : "a sequence is stored once";
             int at = position;
             if (tail == sequences.length) {
                 at -= head;
@@ -142,6 +144,7 @@ final class DedupTable {
         }
         bytes -= known.bytes;
         known.raiseMinSequence(ackedBelow);
+        assert known.head < known.tail || known.bytes == 0 : "an origin without batches has bytes";
         bytes += known.bytes;
     }
 
@@ -161,6 +164,7 @@ final class DedupTable {
             var _ = shed(List.of(known), known.bytes - ORIGIN_BYTES_MAX.get());
         }
         known.shrinkTo(ORIGIN_BYTES_MAX.get());
+        assert bytes >= 0 && known.bytes >= 0 : "stored replies were uncounted twice";
         bytes += known.bytes;
         if (bytes > BYTES_MAX.get()) {
             bytes -= shed(origins.values(), bytes - BYTES_MAX.get());

@@ -515,14 +515,19 @@ public final class GroupState {
     }
 
     void begin(long atMillis) {
+        assert !isApplying : "an entry begins inside another";
+        assert atMillis >= epochMillis : "group time goes back";
         isApplying = true;
         epochMillis = atMillis;
         keys.beginEntry();
     }
 
     void end(long index) {
+        assert isApplying && index > appliedIndex : "an entry ends twice or out of order";
         keys.endEntry(epochMillis);
         items.endEntry();
+        assert size() >= 0 && residentBytes() >= 0 : "keys were uncounted twice";
+        assert residency().sleepableBytes() >= 0 && coldValues().spillableBytes() >= 0 : "negative freeable bytes";
         appliedIndex = index;
         isApplying = false;
     }

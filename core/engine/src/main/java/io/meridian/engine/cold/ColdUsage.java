@@ -41,5 +41,6 @@ public final class ColdUsage {
                 stub.record().file(),
                 (long) sign * stub.record().length(),
                 (before, more) -> before + more == 0 ? null : before + more);
+        assert coldBytes >= 0 && liveBytes.getOrDefault(stub.record().file(), 0L) >= 0 : "a stub is removed twice";
     }
 }

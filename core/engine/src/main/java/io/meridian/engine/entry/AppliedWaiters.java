@@ -94,6 +94,7 @@ public final class AppliedWaiters {
     }
 
     private void updateLowest() {
+        assert byIndex.size() == byDeadline.size() : "a waiter is in only one of the sets";
         lowest = byIndex.isEmpty() ? Long.MAX_VALUE : byIndex.first().index;
     }
 

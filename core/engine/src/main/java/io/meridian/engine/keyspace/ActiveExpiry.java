@@ -120,6 +120,7 @@ public final class ActiveExpiry {
         int removed = 0;
         while (keys.expiries.firstExpiry() <= nowMillis && removed < limit) {
             Object slot = Objects.requireNonNull(keys.expiries.first());
+            assert Slot.expiry(slot) <= nowMillis : "a key expires early";
             group.core()
                     .storage()
                     .removedExpired(
@@ -153,6 +154,7 @@ public final class ActiveExpiry {
     /** Removes expired fields of the hash that is due first, then sends the notifications and updates the counters. */
     private int expireFields(int database, int number, NumberedKeys keys, long nowMillis, int limit) {
         Object slot = Objects.requireNonNull(keys.fieldExpiries.first());
+        assert Slot.nextFieldExpiry(slot) <= nowMillis : "no field of the hash is due";
         Bytes key = Slot.key(slot);
         int removed = keys.removeExpiredFields(nowMillis, limit, group.nextVersion());
         boolean isServed = group.serves(database, key);

@@ -226,6 +226,24 @@ final class DatabaseKeys extends DueHeap.Item implements NumberedKeys.Owner {
                 : ((StringValue) Slot.value(slot)).peek().copy();
     }
 
+    /** Whether the sums equal those of the tables, of which a sleeping database has none; for assertions. */
+    boolean hasExactSums() {
+        if (stub != null) {
+            return hasNoTable() && coldBytes == 0;
+        }
+        long tableKeys = 0;
+        long tableBytes = 0;
+        long tableColdBytes = 0;
+        for (NumberedKeys keys : numbered) {
+            if (keys != null) {
+                tableKeys += keys.table.size();
+                tableBytes += keys.memoryBytes();
+                tableColdBytes += keys.cold.coldBytes();
+            }
+        }
+        return tableKeys == size && tableBytes == bytes && tableColdBytes == coldBytes;
+    }
+
     boolean hasNoTable() {
         for (NumberedKeys keys : numbered) {
             if (keys != null) {

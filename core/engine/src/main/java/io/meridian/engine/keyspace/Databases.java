@@ -118,6 +118,7 @@ public final class Databases {
     }
 
     void unlist(DatabaseKeys database) {
+        assert database.equals(resident.get(database.listedAt)) : "the database is not listed as resident";
         DatabaseKeys last = resident.removeLast();
         if (last != database) {
             last.listedAt = database.listedAt;
@@ -223,6 +224,7 @@ public final class Databases {
         }
         install(owner, loaded);
         owner.count(loaded.keys().size(), loaded.bytes());
+        assert owner.hasExactSums() : "loaded keys are miscounted";
         owner.reschedule();
     }
 
@@ -300,6 +302,7 @@ public final class Databases {
             if (!isWanted.test(id)) {
                 return;
             }
+            assert database.hasExactSums() : "a database's sums differ from its tables";
             SleepingKeys stub = database.stub;
             if (stub != null) {
                 sleepers.add(stub);
@@ -307,6 +310,7 @@ public final class Databases {
             for (int number = 0; number < NumberedKeys.TABLES; number++) {
                 NumberedKeys keys = database.numbered[number];
                 if (keys != null && keys.table.size() > 0) {
+                    assert keys.part == null : "a table is in two snapshots";
                     keys.part = new SnapshotPart(id, number, keys, version, kept);
                     parts.add(keys.part);
                 }

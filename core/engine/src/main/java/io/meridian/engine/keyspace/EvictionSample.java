@@ -107,6 +107,7 @@ final class EvictionSample {
             take(bytes, Math.min(keysMax, share));
             wanted = 2L * victims;
         }
+        assert chosenCount <= keysMax && chosenCount <= eligible : "too many victims";
         return victims(chosenCount == eligible);
     }
 
@@ -171,6 +172,7 @@ final class EvictionSample {
     }
 
     private void add(int number, Object slot, long rank) {
+        assert !policy.isVolatile() || Slot.expiry(slot) != KeyspaceView.NEVER : "a persistent key may be evicted";
         if (count == candidates.length) {
             candidates = Arrays.copyOf(candidates, 2 * count);
             numbers = Arrays.copyOf(numbers, 2 * count);

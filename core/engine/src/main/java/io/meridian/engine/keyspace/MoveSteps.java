@@ -119,6 +119,8 @@ public final class MoveSteps {
             return 1;
         });
         long bytesBefore = keys.memoryBytes(database);
+        assert foreignKeys.stream().noneMatch(key -> keys.serves(database, key)) : "a served key is swept";
+        assert next > tag : "the sweep makes no progress";
         foreignKeys.forEach(held::remove);
         storage.removedForeign(database, bytesBefore - keys.memoryBytes(database), keys.wallSecond(nowMillis));
         // The end tag carries over into the next numbered database.
@@ -270,6 +272,10 @@ public final class MoveSteps {
     private KeyOwnership put(KeyOwnership now) {
         storage.beforeStep(database, now, keys.wallSecond(nowMillis));
         KeyOwnership before = ownerships.all().get(database);
+        assert now.stage() == Stage.LEFT || now.next().equals(now.layout()) : "two layouts outside a switch";
+        assert before == null || now.revision() >= before.revision() : "the revision goes back";
+        assert before == null || now.layout().generation() >= before.layout().generation() : "the layout goes back";
+        assert before == null || mayFollow(before.stage(), now.stage()) : "a stage is skipped";
         ownerships.put(database, now);
         if (isMainOfSplit(now) && (before == null || !isMainOfSplit(before))) {
             historyChanged(Cause.SPLIT);
@@ -278,6 +284,15 @@ public final class MoveSteps {
             historyChanged(Cause.SPLITTING);
         }
         return now;
+    }
+
+    /** Keys arrive only in a group that has no foreign ones, and none leave during a sweep. */
+    private static boolean mayFollow(Stage before, Stage now) {
+        return switch (now) {
+            case ARRIVING -> before == Stage.SETTLED || before == Stage.ARRIVING;
+            case LEFT -> before != Stage.SWEEPING;
+            case SETTLED, SWEEPING -> true;
+        };
     }
 
     private void historyChanged(Cause cause) {

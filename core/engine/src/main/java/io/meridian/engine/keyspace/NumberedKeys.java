@@ -287,6 +287,8 @@ final class NumberedKeys {
 
     /** Moves a key's value to or from the disk. Nothing that a command, a snapshot or a move could see changes. */
     void swap(Object slot, Object replacement) {
+        assert Slot.version(slot) == Slot.version(replacement) : "a swap changes the key's version";
+        assert Slot.expiry(slot) == Slot.expiry(replacement) : "a swap changes the key's expiry";
         table.swap(Slot.key(slot), replacement);
         countCold(slot, replacement);
         long growth = Slot.memoryBytes(replacement) - Slot.memoryBytes(slot);

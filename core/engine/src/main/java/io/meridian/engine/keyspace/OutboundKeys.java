@@ -306,6 +306,7 @@ public final class OutboundKeys implements NumberedKeys.Copy {
      */
     public Batch takeRound(long epochMillis) {
         Batch batch = takeChanged(Long.MAX_VALUE);
+        assert changed.isEmpty() && (changedBytes == 0 || !failure.isEmpty()) : "a round leaves changes behind";
         record Item(int tag, Runnable addition) {}
         List<Item> items = new ArrayList<>();
         if (hasTakenHidden && isScanComplete()) {

@@ -340,6 +340,9 @@ public final class Residency {
     }
 
     private void replaceWithStub(DatabaseKeys database, SleepingKeys stub) {
+        assert database.stub == null && !database.isStaged : "the database is asleep or staged";
+        assert database.id != applying : "a database falls asleep under its own command";
+        assert stub.database() == database.id && stub.size() == database.size : "the stub stands for other keys";
         sleepingCount.incrementAndGet();
         sleepingBytes += database.bytes;
         database.changes++;
@@ -417,6 +420,7 @@ public final class Residency {
         if (database == null || !loaded.stub.equals(database.stub)) {
             return false;
         }
+        assert database.hasNoTable() : "a sleeping database has keys in memory";
         long bytes = 0;
         for (KeysLoader.Table table : loaded.tables) {
             databases.install(database, table);
@@ -432,6 +436,7 @@ public final class Residency {
             // As after loading a snapshot, the account follows what the values now report.
             database.count(0, bytes - database.bytes);
         }
+        assert database.hasExactSums() : "a database wakes with other keys than it had";
         review(database);
         return true;
     }
@@ -439,6 +444,7 @@ public final class Residency {
     private void uncountSleeper(DatabaseKeys database) {
         sleepingCount.decrementAndGet();
         sleepingBytes -= database.bytes;
+        assert sleepingCount.get() > 0 ? sleepingBytes >= 0 : sleepingBytes == 0 : "sleeping bytes have drifted";
         expiring.schedule(database, DueHeap.NEVER);
     }
 

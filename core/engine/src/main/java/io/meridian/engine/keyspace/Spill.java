@@ -99,6 +99,7 @@ public final class Spill {
         }
         if (!slots.isEmpty()) {
             records = cold.storage().append(encoded);
+            assert records.size() == slots.size() : "each value has one record";
         }
         return unreadable;
     }

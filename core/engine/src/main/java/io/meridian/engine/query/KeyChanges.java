@@ -149,6 +149,7 @@ public final class KeyChanges {
 
         /** Stops counting the keys that {@link #poll} has returned. */
         public synchronized void releaseTaken() {
+            assert pending.isEmpty() == (bytes == 0) : "pending keys are miscounted";
             heldBytes = bytes + (long) TAKEN_BYTES * pending.size();
             if (memory != null && countedBytes() == 0) {
                 memory.close();

@@ -112,6 +112,7 @@ public final class Lanes {
 
     /** Frees the capacity that an active message had. */
     void end(MessageSpec spec) {
+        assert queue.totals().active > 0 : "a claim ends twice";
         queue.totals().active--;
         save(of(spec).plus(0, -1));
     }
@@ -127,6 +128,7 @@ public final class Lanes {
 
     /** Stores a lane, with the turn and the alarm that follow from its state. */
     public void save(Lane given) {
+        assert given.waiting() >= 0 && given.active() >= 0 : "a message leaves its lane twice";
         Lane lane = given.withWindowBegunBy(queue.nowMillis());
         FlowControl limits = lane.limits();
         int parallelism =

@@ -102,6 +102,8 @@ record Lease(QueueState queue, long id, long durationMillis) {
     private boolean interrupt(Claim claim) {
         StoredMessage stored = queue.messages().get(claim.message());
         Progress progress = stored.progress();
+        assert progress.stage() == Progress.Stage.ACTIVE : "a lease covers a message that is not active";
+        assert progress.holder() == id && progress.claimToken() == claim.token() : "a lease covers another claim";
         int interruptions = progress.interruptions() + 1;
         queue.messages()
                 .save(stored.with(progress.withAttempts(progress.dueMillis(), progress.retried(), interruptions)));

@@ -7,6 +7,7 @@ import io.meridian.engine.queue.model.Attempt;
 import io.meridian.engine.queue.model.Claim;
 import io.meridian.engine.queue.model.DailyCounts;
 import io.meridian.engine.queue.model.Event;
+import io.meridian.engine.queue.model.Progress;
 import io.meridian.engine.queue.model.WorkflowLink;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -127,6 +128,7 @@ final class Leases {
     }
 
     private Claim start(StoredMessage stored) {
+        assert stored.progress().stage() == Progress.Stage.READY : "a message that is not ready is claimed";
         queue.lanes().start(stored);
         Claim claim = new Claim(stored.message().number(), queue.nonceOf(queue.nextNumber()));
         Lease lease = stored.spec().queue().isEmpty() ? ordinary : fifo;
