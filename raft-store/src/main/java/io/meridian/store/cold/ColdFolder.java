@@ -226,6 +226,7 @@ public final class ColdFolder {
             files.put(file.id, file);
             active = file;
         }
+        assert !file.isSaved : "a file that a snapshot links is appended to";
         long start = file.bytes;
         ByteBuffer block = ColdFile.blockOf(values);
         try (FileChannel out = FileChannel.open(file.path(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {

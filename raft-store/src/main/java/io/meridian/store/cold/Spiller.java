@@ -110,6 +110,8 @@ public final class Spiller {
                     group -> group.hasOpenCursor() || group.coldValues().isBeingCopied()
                             ? Optional.empty()
                             : Optional.of(group.coldValues().liveBytes().keySet()));
+            // A replica that closes clears its folder while the state still has stubs.
+            assert used.orElse(Set.of()).stream().allMatch(folder::has) || folder.isEmpty() : "a stub's file is gone";
             return used.isPresent() ? folder.retainOnly(used.get()) : 0;
         } finally {
             spilling.unlock();

@@ -307,6 +307,7 @@ public final class SegmentLog implements Closeable {
         }
         if (!records.isEmpty()) {
             change(() -> writerWithSpace().append(records));
+            assert lastIndex() == records.getLast().index() : "the log does not end with what was appended";
         }
     }
 
@@ -323,6 +324,7 @@ public final class SegmentLog implements Closeable {
 
     private SegmentWriter writerWithSpace() throws IOException {
         SegmentWriter open = writer;
+        assert open == null || open.segment().lastIndex() == lastIndex() : "the writer is not at the log's end";
         if (open != null && open.segment().bytes() < segmentBytes) {
             return open;
         }
@@ -346,6 +348,7 @@ public final class SegmentLog implements Closeable {
     public synchronized void truncateAfter(long index) throws IOException {
         if (index < lastIndex()) {
             trim(firstIndex(), index);
+            assert lastIndex() == Math.max(index, firstIndex() - 1) : "the log was truncated elsewhere";
         }
     }
 
@@ -382,6 +385,8 @@ public final class SegmentLog implements Closeable {
         for (LogSegment segment : contents.segments) {
             long last = Math.min(segment.lastIndex(), lastIndex);
             if (last >= Math.max(segment.firstIndex(), firstIndex)) {
+                assert listed.isEmpty() || listed.getLast().lastIndex() + 1 == segment.firstIndex()
+                        : "a gap in the log";
                 kept.add(segment);
                 listed.add(new Manifest.Listed(segment.firstIndex(), last, segment.salt()));
             } else {

@@ -35,7 +35,9 @@ final class LogTail {
         long changesBefore;
         synchronized (this) {
             if (index >= first && index <= last) {
-                return entries[(int) (index % ENTRIES_MAX)];
+                LogEntry cached = entries[(int) (index % ENTRIES_MAX)];
+                assert cached != null && cached.getId().getIndex() == index : "the ring holds another entry";
+                return cached;
             }
             LogEntry known = lastRead;
             if (known != null && known.getId().getIndex() == index) {

@@ -209,6 +209,9 @@ public final class TailLogStorage implements LogStorage {
         }
         callbacks.synced(nodeClock.nanos() - startedNanos);
         if (!entries.isEmpty()) {
+            assert entries.getFirst().getId().getTerm()
+                            <= entries.getLast().getId().getTerm()
+                    : "terms go back";
             durable = entries.getLast().getId();
             end = durable.getIndex();
             tail.add(entries);

@@ -112,7 +112,16 @@ sealed interface MemberStep {
      * of the joint configuration, and then serve stale reads or leave the group unable to elect a successor.
      */
     static MemberStep next(Membership wanted, LeaderView group) {
-        return learnerStep(wanted, group).orElseGet(() -> voterStep(wanted, group));
+        MemberStep step = learnerStep(wanted, group).orElseGet(() -> voterStep(wanted, group));
+        if (step instanceof ChangeVoters(List<PeerId> newcomers, List<PeerId> leaving)) {
+            assert newcomers.stream().map(PeerId::getIp).noneMatch(group::hasVoterOn) : "two voters on one node";
+            assert newcomers.stream().noneMatch(group.learners()::contains) : "a learner would also vote";
+            assert leaving.stream().map(PeerId::getIp).noneMatch(wanted.voters()::contains) : "a wanted voter leaves";
+            assert group.voters().size() + newcomers.size() > leaving.size() : "no voter would remain";
+            assert newcomers.size() + leaving.size() == 1 || group.featureLevel() >= FeatureLevels.LEVEL_5
+                    : "a joint change below level 5";
+        }
+        return step;
     }
 
     private static Optional<MemberStep> learnerStep(Membership wanted, LeaderView group) {

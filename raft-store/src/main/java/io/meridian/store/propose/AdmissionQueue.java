@@ -142,12 +142,14 @@ public final class AdmissionQueue {
         }
         queue.removeFirst();
         dequeued(first);
+        assert !queue.isEmpty() || (queuedCommands == 0 && queuedBytes == 0) : "an empty queue has totals";
         return first;
     }
 
     private void dequeued(PendingBatch waiting) {
         queuedCommands -= waiting.batch.size();
         queuedBytes -= waiting.bytes;
+        assert queuedCommands >= 0 && queuedBytes >= 0 : "a batch left the queue twice";
     }
 
     /** The bytes of admitted, unreleased batches, including an estimate of each command's overhead. Thread-safe. */
@@ -159,6 +161,7 @@ public final class AdmissionQueue {
     void release(PendingBatch waiting) {
         waitingBytes.addAndGet(-waiting.bytes);
         shortBytes -= isShort(waiting) ? waiting.bytes : 0;
+        assert shortBytes >= 0 && shortBytes <= waitingBytes.get() : "a batch was released twice";
     }
 
     /** Releases the bytes of an entry's batches and of the reads behind it. */

@@ -324,6 +324,7 @@ public final class Batcher {
         lock.lock();
         try {
             if (hasDoneOne) {
+                assert proposing : "two threads have built entries at once";
                 proposing = false;
             }
             if (proposing || !canPropose()) {
@@ -471,6 +472,11 @@ public final class Batcher {
     }
 
     private Proposal putInFlight(Proposal proposal) {
+        assert lock.isHeldByCurrentThread() && isLeading() : "only a leader proposes, under the lock";
+        assert openingInFlight == null && failedOpening == null : "an entry overtakes the opening one";
+        assert inFlight.isEmpty() || !inFlight.getLast().mayBeRefused : "an entry follows one that may be refused";
+        assert inFlight.size() < Math.max(tuning.entriesInFlightMax(), WanPipeline.ENTRIES_MAX) : "too many entries";
+        assert proposal.batches.size() <= 1 || proposal.bytes <= CommandBatch.BYTES_MAX.get() : "an overfull entry";
         proposal.proposedNanos = nodeClock.nanos();
         proposal.mayBeRefused = log.isDiskBehind();
         proposal.isDiskFull = admission.takesNoWrites();
@@ -600,6 +606,7 @@ public final class Batcher {
         if (found) {
             admission.release(proposal);
         }
+        assert !inFlight.isEmpty() || admission.first() != null || waitingBytes() == 0 : "admitted bytes have leaked";
     }
 
     private void refuse(CommandBatch.Completion completion, String reason) {

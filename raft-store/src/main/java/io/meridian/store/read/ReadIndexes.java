@@ -142,6 +142,7 @@ public final class ReadIndexes {
     private @Nullable Round next() {
         lock.lock();
         try {
+            assert running != null : "a round ends that is not running";
             if (waiting.isEmpty()) {
                 running = null;
                 return null;

@@ -113,6 +113,8 @@ public final class PartialSnapshot {
 
     /** Writes one of the {@link #missing} chunks. */
     void write(FileChannel file, long offset, ByteBuffer content) throws IOException {
+        assert offset % CHUNK_BYTES.get() == 0 : "not the start of a chunk";
+        assert content.remaining() == Math.min(CHUNK_BYTES.get(), bytes - offset) : "not a whole chunk";
         for (long at = offset; content.hasRemaining(); ) {
             at += file.write(content, at);
         }
@@ -121,6 +123,7 @@ public final class PartialSnapshot {
 
     /** Whether the content matches the sender's metadata. The file must be complete. */
     boolean isIntact(FileChannel file) throws IOException {
+        assert arrived.cardinality() == chunks : "chunks are missing";
         CRC32C checksum = new CRC32C();
         ByteBuffer buffer = ByteBuffer.allocateDirect(CHECKSUM_BUFFER_BYTES);
         long at = 0;

@@ -450,6 +450,9 @@ public final class AppliedState implements LockedState {
             walks.beginEntry(entry.length());
             state.readers(entryLock);
             EntryCursor sections = state.open(index, entry);
+            assert index > appliedIndex : "an entry that the loaded snapshot covers is applied";
+            assert !isLoading : "an entry is applied to a dropped state";
+            int levelBefore = state.featureLevel();
             sections.holdRepliesUpTo(replyBytesMax);
             sections.piggybackedScripts().drawMemoryFrom(readMemory);
             clock.advanceTo(sections.epochMillis());
@@ -459,12 +462,14 @@ public final class AppliedState implements LockedState {
                 if (!batches.isEmpty() && sections.peek() instanceof Section.Writes) {
                     next = reads.answerNext(state, batches, next, sections);
                     waiting = batches.get(next++);
+                    assert isSectionOf(waiting.batch, sections.peek()) : "a batch would get another one's replies";
                 }
                 if (waiting == null) {
                     sections.applyNext(null);
                 } else {
                     ItemTimer timer = new ItemTimer(entryLock::busyNanos, waiting.batch);
                     waiting.replies = sections.applyNext(waiting.batch, timer);
+                    assert waiting.replies.length == waiting.batch.size() : "each command has one reply";
                     explainRefusals(waiting.batch, waiting.replies);
                     waiting.times = timer.times();
                     waiting.debts = timer.charge();
@@ -478,7 +483,10 @@ public final class AppliedState implements LockedState {
                     entryLock.admitWaiting();
                 }
             }
-            reads.answerNext(state, batches, next, sections);
+            next = reads.answerNext(state, batches, next, sections);
+            assert next == batches.size() : "a batch of the proposal is not in its entry";
+            assert state.appliedIndex() == index && !state.isInsideEntry() : "the entry is incomplete";
+            assert state.featureLevel() >= levelBefore : "the feature level goes back";
             countOldValues();
             publishApplied(index);
             Effects.Taken effects = state.effects().take();
@@ -488,6 +496,12 @@ public final class AppliedState implements LockedState {
             isPartlyApplied = !isComplete;
             entryLock.unlock();
         }
+    }
+
+    private static boolean isSectionOf(CommandBatch batch, Section section) {
+        return section instanceof Section.Writes writes
+                && writes.origin() == batch.origin()
+                && writes.sequence() == batch.sequence();
     }
 
     /** For the reads that are sent with writes. Only this replica runs them, so they may be refused. */
@@ -646,6 +660,7 @@ public final class AppliedState implements LockedState {
 
     /** Replaces the state with one loaded from a snapshot. */
     public void replace(GroupState loaded, long index) {
+        assert loaded.appliedIndex() <= index : "a snapshot holds entries beyond its index";
         walks.cancel(INSTALLING_SNAPSHOT);
         long stamp = lock.lockExclusively();
         try {

@@ -22,6 +22,7 @@ public final class StateMemory {
         sleepingCount = state.residency().sleepingCount();
         stagedBytes = state.residency().stagedBytes();
         coldBytes = state.coldValues().coldBytes();
+        assert stagedBytes >= 0 && coldBytes >= 0 : "negative staged or cold bytes";
         publishSleepable(state);
     }
 
