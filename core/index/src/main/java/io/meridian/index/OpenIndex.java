@@ -575,6 +575,7 @@ final class OpenIndex {
 
     private IndexHost.Answer search(IndexRequest request, boolean isCurrent) {
         IndexFiles open = files;
+        assert !isCurrent || open != null : "an index without files counts as current";
         Snapshot.Status status = new Snapshot.Status(
                 isCurrent, source.progress(), source.backlog(), open == null ? () -> 0 : open::bytes);
         try (QueryBudget budget = node.startQuery(id.database())) {

@@ -73,6 +73,7 @@ final class WaitingQueries {
         List<Waiter> removed = all.stream().filter(which).toList();
         covered -= (int) all.subList(0, covered).stream().filter(which).count();
         all.removeIf(which);
+        assert covered >= 0 && covered <= all.size() : "a slice covers queries that do not wait";
         return removed;
     }
 }

@@ -108,6 +108,7 @@ final class RecordSource implements DocumentSource {
 
     @Override
     public void published() {
+        assert next == null : "a graph is published during a comparison";
         published = new Published(Objects.requireNonNull(changes), targetCount);
     }
 

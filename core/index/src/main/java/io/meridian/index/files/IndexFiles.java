@@ -151,6 +151,7 @@ public final class IndexFiles {
 
     /** Starts to apply a slice, which queries do not see before the next {@link #publish}. */
     public void begin(DocumentSource.Slice slice) throws IOException {
+        assert next == null && !changed.hasNext() && !scanned.hasNext() : "the previous slice is incomplete";
         if (slice.beginsScan()) {
             IOUtils.close(scan);
             scan = new Reconciliation(DirectoryReader.open(writer));
@@ -256,6 +257,7 @@ public final class IndexFiles {
 
     /** Shows queries all slices so far, and the results of finished merges. */
     public void publish() throws IOException {
+        assert scan == null && next == null && !changed.hasNext() : "queries would see a partial state";
         readers.maybeRefreshBlocking();
     }
 

@@ -186,6 +186,9 @@ public final class KeySource implements DocumentSource {
     @Override
     public void published() {
         KeyChanges.Subscription pending = Objects.requireNonNull(changes);
+        assert cursor < 0 : "an index is published during its scan";
+        Published before = published;
+        assert before == null || before.count <= takenCount : "an index goes back";
         published = new Published(pending, takenCount, deadlines.first());
         pending.releaseTaken();
     }
