@@ -59,11 +59,13 @@ public final class ReadIndexGate {
     private void adoptAwaited() {
         ReadRounds.Round round = awaited;
         if (round != null) {
+            assert round.isDone() : "a read passes before its round has ended";
             awaited = null;
             ended.add(round);
             ReadIndex found = round.index();
             if (found != null) {
                 minIndexes.raise(round.route, found.incarnation(), found.index());
+                assert minIndexes.index(round.route) >= found.index() : "the session stays below its read index";
             }
         }
     }

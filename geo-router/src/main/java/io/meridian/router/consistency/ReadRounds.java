@@ -54,6 +54,7 @@ public final class ReadRounds {
             open.add(round);
             loop.atIterationEnd(round::start);
         }
+        assert round.timer == null && !round.isDone : "a read joins a round that has started";
         round.sessions.add(session);
         return round;
     }

@@ -281,6 +281,7 @@ public final class ProposalBuffer {
             return;
         }
         open = null;
+        assert batches.isEmpty() || batches.getLast().batch.sequence() < batch.batch.sequence() : "out of order";
         batches.add(batch);
         earlyReads.sealed(batch.batch);
         if (!ticking) {
@@ -293,6 +294,7 @@ public final class ProposalBuffer {
     }
 
     private void send(InflightBatch batch) {
+        assert !batch.inFlight && !batch.isAnswered : "a batch is sent although it needs no resend";
         long epoch = route.epoch();
         if (!batch.mayBeSentIn(epoch)) {
             fail();
@@ -433,6 +435,7 @@ public final class ProposalBuffer {
         if (batch.ticket != ticket) {
             return;
         }
+        assert batch.inFlight && !batch.isAnswered : "an answer to a batch that is not in flight";
         // Ignore a duplicate of this answer.
         batch.ticket++;
         batch.inFlight = false;
@@ -483,6 +486,7 @@ public final class ProposalBuffer {
     }
 
     private void applied(InflightBatch batch, Reply[] replies, long incarnation, long index) {
+        assert replies.length == batch.sinks.size() : "each command has one reply";
         isDiskFull &= batch.batch.addsNothing();
         // Check this first, because remove() drops the batch from earlyReads.
         boolean isEarly = earlyReads.isEarly(batch.batch, incarnation, index);
@@ -676,7 +680,8 @@ public final class ProposalBuffer {
         if (batches.peekFirst() == batch) {
             batches.removeFirst();
         } else {
-            batches.remove(batch);
+            boolean wasUnanswered = batches.remove(batch);
+            assert wasUnanswered : "a batch is answered twice";
         }
         earlyReads.forget(batch.batch);
         lateReads.answered(

@@ -544,6 +544,7 @@ public final class Reads {
     }
 
     private @Nullable Reply readLocally(GroupRoute route, Query query, Consistency level, boolean isTimed) {
+        assert !needsLeader(route, level) : "a local read lacks its read index";
         Replica replica = route.localReplica();
         if (replica == null) {
             // The replica was removed from this node after the check.
