@@ -158,6 +158,8 @@ final class ClusterModel {
                                 modelsOf(added.voters()),
                                 modelsOf(Stream.concat(added.voters().stream(), added.learners().stream())
                                         .toList()))));
+                assert !move.source().equals(move.target()) : "a plan moves a database to its own group";
+                assert source.isShared && group(move.target()).isShared : "a plan changes a group that is not shared";
                 group(move.target()).add(source.remove(move.id()).leaving(source.id));
             }
         }

@@ -72,6 +72,9 @@ final class GroupModel {
 
     /** A learner that takes over a vote leaves its own role to the former voter. */
     void moveReplica(NodeModel from, NodeModel to) {
+        assert nodes.contains(from) && !voters.contains(to) : "a plan moves a missing replica, or merges two votes";
+        assert from.region.equals(to.region) : "a plan moves a replica to another region";
+        assert to.takesReplicas() : "a plan moves a replica to a node that takes none";
         Collections.replaceAll(voters, from, to);
         if (!nodes.contains(to)) {
             Collections.replaceAll(nodes, from, to);
