@@ -357,6 +357,12 @@
         <artifactId>jazzer</artifactId>
         <version>0.30.0</version>
       </dependency>
+      <!-- JaCoCo: measures which branches the simulator reaches. -->
+      <dependency>
+        <groupId>org.jacoco</groupId>
+        <artifactId>org.jacoco.core</artifactId>
+        <version>0.8.16</version>
+      </dependency>
       <!-- Jedis: a real Redis client for the tests. -->
       <dependency>
         <groupId>redis.clients</groupId>

@@ -16,7 +16,7 @@
       <artifactId>meridian-server</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- Only for its checks of histories. -->
+    <!-- Only for its Redis clients and its checks of histories. -->
     <dependency>
       <groupId>io.meridian</groupId>
       <artifactId>meridian-chaos-tests</artifactId>
@@ -27,6 +27,14 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>redis.clients</groupId>
+      <artifactId>jedis</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.jacoco</groupId>
+      <artifactId>org.jacoco.core</artifactId>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>

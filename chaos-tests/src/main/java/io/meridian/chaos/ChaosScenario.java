@@ -16,7 +16,7 @@ import io.meridian.chaos.history.Operation;
 import io.meridian.chaos.history.Recorder;
 import io.meridian.chaos.topics.KafkaClients;
 import io.meridian.chaos.topics.TopicWorkload;
-import io.meridian.chaos.workload.Connector;
+import io.meridian.chaos.workload.ClusterConnector;
 import io.meridian.chaos.workload.Workload;
 import io.meridian.testkit.Await;
 import java.io.IOException;
@@ -164,7 +164,7 @@ public final class ChaosScenario {
 
     private void runWorkload() throws IOException, InterruptedException {
         Workload workload =
-                new Workload(cluster, Connector.MERIDIAN, recorder, Workload.Settings.standard(settings.seed()));
+                new Workload(new ClusterConnector(cluster), recorder, Workload.Settings.standard(settings.seed()));
         Roles roles = changes.map(AdminWorkload::roles).orElseGet(() -> Roles.of(cluster));
         FaultScheduler faults = new FaultScheduler(
                 cluster, roles, settings.faults(), FaultScheduler.Settings.standard(settings.seed()), this::log);

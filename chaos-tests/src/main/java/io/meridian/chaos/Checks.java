@@ -15,7 +15,6 @@ import io.meridian.chaos.check.Staleness;
 import io.meridian.chaos.check.Verdict;
 import io.meridian.chaos.history.Call;
 import io.meridian.chaos.history.HistoryFile;
-import io.meridian.chaos.history.Level;
 import io.meridian.chaos.history.Operation;
 import io.meridian.chaos.history.Recorder;
 import io.meridian.chaos.workload.Workload;
@@ -27,7 +26,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /** The checks of the Redis clients' history. */
-final class Checks {
+public final class Checks {
     private Checks() {}
 
     /** Makes the final reads of a workload that has stopped, saves its history in the folder, and checks it. */
@@ -55,7 +54,12 @@ final class Checks {
     }
 
     /** Checks a history. The operations of the session {@code final} are its final reads. */
-    static Map<String, Verdict> of(List<Operation> history) {
+    public static Map<String, Verdict> of(List<Operation> history) {
+        return of(history, Expiry.Tolerance.STANDARD);
+    }
+
+    /** The same, for clocks or evictions that make keys disappear at other times. */
+    public static Map<String, Verdict> of(List<Operation> history, Expiry.Tolerance tolerance) {
         // Recipes (queues, locks, rate limits, pub/sub) have their own checks.
         List<Operation> plain = history.stream()
                 .filter(operation -> !(operation.call() instanceof Call.Recipe))
@@ -69,11 +73,9 @@ final class Checks {
         verdicts.put("linearizability", Linearizability.check(persistent, Limits.DEFAULT));
         verdicts.put("session guarantees", SessionGuarantees.check(persistent));
         verdicts.put("region", Staleness.checkRegion(persistent));
-        if (persistent.stream().anyMatch(operation -> operation.level() == Level.BOUNDED)) {
-            verdicts.put("bounded staleness", Staleness.checkBounded(persistent));
-        }
+        verdicts.put("bounded staleness", Staleness.checkBounded(persistent));
         verdicts.put("program order", ProgramOrder.check(plain));
-        verdicts.put("endings", Expiry.check(plain));
+        verdicts.put("endings", Expiry.check(plain, tolerance));
         verdicts.put("exactly once", ExactlyOnce.check(plain, finalReads));
         verdicts.put("queues", Queues.check(history));
         verdicts.put("locks", Locks.check(history));

@@ -17,7 +17,7 @@ import io.meridian.chaos.queue.check.Incident;
 import io.meridian.chaos.tenants.ManagementClient;
 import io.meridian.chaos.topics.KafkaClients;
 import io.meridian.chaos.topics.TopicWorkload;
-import io.meridian.chaos.workload.Connector;
+import io.meridian.chaos.workload.ClusterConnector;
 import io.meridian.chaos.workload.Workload;
 import io.meridian.testkit.Await;
 import io.meridian.testkit.Latency;
@@ -108,8 +108,7 @@ final class SurvivalScenario {
         String group = await("the database and the metadata survive a region", this::spreadGroup);
         log.accept("the database is in group " + group);
         Workload redis = new Workload(
-                cluster,
-                Connector.MERIDIAN,
+                new ClusterConnector(cluster),
                 recorder,
                 Workload.Settings.standard(seed).slowedDown(SLOWDOWN));
         try (QueueWorkload queue = new QueueWorkload(cluster, api, Map.of("survive", "region"), seed, log);

@@ -5,8 +5,11 @@ import io.meridian.simulation.campaign.Campaign;
 import io.meridian.simulation.campaign.Coverage;
 import io.meridian.simulation.campaign.Failure;
 import io.meridian.simulation.campaign.Mutant;
+import io.meridian.simulation.campaign.MutantHunt;
+import io.meridian.simulation.campaign.ReachReport;
 import io.meridian.simulation.campaign.Worker;
 import io.meridian.simulation.cluster.Invariant;
+import io.meridian.simulation.disk.Disks;
 import io.meridian.simulation.patch.UnknownJdkException;
 import io.meridian.simulation.plan.Pair;
 import io.meridian.simulation.plan.Plan;
@@ -22,7 +25,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongFunction;
@@ -43,12 +48,13 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         footer = {
             "",
-            "Exits with 1 if an invariant is violated, with 3 if a campaign has missed a pair of actions or a trigger,"
+            "Exits with 1 if an invariant is violated, with 3 if a campaign has missed a pair of actions, a trigger,"
+                    + " a mutant or its reach,"
                     + " and with 2 if it cannot run."
         })
 public final class SimulateCommand implements Callable<Integer> {
     private static final int VIOLATED = 1;
-    private static final int PAIR_MISSED = 3;
+    private static final int MISSED = 3;
 
     @Spec
     private CommandSpec spec = CommandSpec.create(); // replaced by picocli
@@ -94,6 +100,19 @@ public final class SimulateCommand implements Callable<Integer> {
             paramLabel = "NAME",
             description = "Puts an old bug from simulation/mutants back, or several, separated by commas.")
     private @Nullable String mutant;
+
+    @Option(
+            names = "--detect",
+            paramLabel = "NAME",
+            description = "With --scenarios: finds the first one that detects each of these mutants, separated by"
+                    + " commas, or each of 'all'.")
+    private @Nullable String hunted;
+
+    @Option(
+            names = "--reach",
+            description = "Measures which branches a campaign takes, and requires the shares in simulation/reach.properties"
+                    + " instead of all pairs.")
+    private boolean measuresReach;
 
     @Option(
             names = "--out",
@@ -147,7 +166,15 @@ public final class SimulateCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--minutes, --scenarios, --workers and --failures must be positive");
         }
-        return isCampaign ? runCampaign(build().optimized()) : runOne(plan(), build());
+        if ((hunted != null && (scenarios == null || minutes != null || mutant != null)) || (measuresReach && (!isCampaign || hunted != null || mutant != null))) {
+            throw new ParameterException(
+                    spec.commandLine(), "--detect needs --scenarios, --reach needs a campaign, and both exclude each other, and --mutant");
+        }
+        Worker.Build build = Worker.Build.current(root().resolve("simulation/target/jdk"));
+        if (hunted != null) {
+            return hunt(mutantsNamed(hunted), Objects.requireNonNull(scenarios), build.optimized());
+        }
+        return isCampaign ? runCampaign(build.optimized()) : runOne(plan(), build);
     }
 
     private Plan plan() {
@@ -163,30 +190,33 @@ public final class SimulateCommand implements Callable<Integer> {
         }
     }
 
-    private Worker.Build build() throws IOException {
-        Path module = root().resolve("simulation");
-        Worker.Build build = Worker.Build.current(module.resolve("target/jdk"));
-        if (mutant == null) {
-            return build;
-        }
-        List<String> known = Mutant.namesIn(module.resolve("mutants"));
+    private static List<Mutant> mutantsNamed(String names) throws IOException {
+        Path folder = root().resolve("simulation/mutants");
+        List<String> known = Mutant.namesIn(folder);
         List<Mutant> chosen = new ArrayList<>();
-        for (String name : mutant.split(",", -1)) {
+        for (String name : names.equals("all") ? known : List.of(names.split(",", -1))) {
             if (!known.contains(name)) {
                 throw new IllegalArgumentException("there is no mutant '" + name + "': expected one of " + known);
             }
-            chosen.add(Mutant.read(module.resolve("mutants"), name));
+            chosen.add(Mutant.read(folder, name));
         }
-        return chosen.stream()
-                .reduce(Mutant::and)
-                .orElseThrow()
-                .compile(build, root(), module.resolve("target/mutants").resolve(mutant));
+        return chosen;
+    }
+
+    private Map<String, Path> mutatedClasses(Worker.Build build) throws IOException {
+        return mutant == null
+                ? Map.of()
+                : mutantsNamed(mutant).stream()
+                        .reduce(Mutant::and)
+                        .orElseThrow()
+                        .compile(build, root(), root().resolve("simulation/target/mutants").resolve(mutant));
     }
 
     private int runOne(Plan plan, Worker.Build build) throws IOException {
-        print("running a plan of " + plan.steps().size() + " steps, with seed " + plan.seed());
-        try (Worker worker = new Worker(build)) {
-            Report report = worker.run(plan, true);
+        Map<String, Path> classes = mutatedClasses(build);
+ print("running a plan of " + plan.steps().size() + " steps, with seed " + plan.seed());
+        try (Worker worker = new Worker(build).mutate(classes)) {
+ Report report = worker.run(plan, true);
             print(String.format(
                     Locale.ROOT,
                     "%.1f simulated seconds, %d thread switches, %d acknowledged writes, hash %016x",
@@ -210,9 +240,43 @@ public final class SimulateCommand implements Callable<Integer> {
         }
     }
 
-    private int runCampaign(Worker.Build build) throws IOException, InterruptedException {
-        LongFunction<Plan> plans = planFile == null ? RandomPlans::of : plan()::withSeed;
-        long first = seed != null ? seed : ThreadLocalRandom.current().nextLong(1_000_000_000_000L);
+    private LongFunction<Plan> plans() {
+        return planFile == null ? RandomPlans::of : plan()::withSeed;
+    }
+
+    private long firstSeed() {
+        return seed != null ? seed : ThreadLocalRandom.current().nextLong(1_000_000_000_000L);
+    }
+
+    private int hunt(List<Mutant> mutants, int count, Worker.Build build) throws IOException, InterruptedException {
+        long first = firstSeed();
+        List<Plan> plans = Campaign.seeds(first).limit(count).mapToObj(plans()).toList();
+        print("looking for " + mutants.size() + " mutants from seed " + first + "; each detection is saved in " + out);
+        MutantHunt hunt = new MutantHunt(mutants, build, root(), root().resolve("simulation/target/hunt-" + ProcessHandle.current().pid()), this::print);
+        List<Worker> pool = Stream.generate(() -> new Worker(build)).limit(workers).toList();
+        try {
+            Map<String, MutantHunt.Detection> found = hunt.run(plans, pool, this::save);
+            for (Mutant each : mutants) {
+                print("%-28s %s".formatted(each.name(), Optional.ofNullable(found.get(each.name()))
+                        .map(detection -> "scenario " + detection.scenario() + ", " + detection.failure().report().violated())
+                        .orElse("survives")));
+            }
+            print(found.size() + " of " + mutants.size() + " mutants were detected within " + count + " scenarios");
+            return !hunt.failures().isEmpty() ? VIOLATED : found.size() < mutants.size() ? MISSED : CommandLine.ExitCode.OK;
+        } finally {
+            pool.forEach(Worker::close);
+        }
+    }
+
+    private int runCampaign(Worker.Build plain) throws IOException, InterruptedException {
+        LongFunction<Plan> plans = plans();
+        Map<String, Path> classes = mutatedClasses(plain);
+        long first = firstSeed();
+        Path reach = out.resolve("reach-" + first);
+        if (measuresReach) {
+            Disks.delete(reach);
+        }
+        Worker.Build build = measuresReach ? plain.measuringReach(Files.createDirectories(reach)) : plain;
         print("running a campaign from seed " + first + " on " + workers + " workers; each failure is saved at once in "
                 + out);
         Campaign campaign = new Campaign(
@@ -225,9 +289,9 @@ public final class SimulateCommand implements Callable<Integer> {
                 this::print,
                 this::save);
         List<Worker> pool =
-                Stream.generate(() -> new Worker(build)).limit(workers).toList();
-        try {
-            List<Failure> failures = campaign.run(pool);
+                Stream.generate(() -> new Worker(build).mutate(classes)).limit(workers).toList();
+ try {
+ List<Failure> failures = campaign.run(pool);
             if (planFile == null) {
                 print("scenarios in which both were in effect at once:\n"
                         + campaign.coverage().table());
@@ -235,10 +299,19 @@ public final class SimulateCommand implements Callable<Integer> {
             for (Failure failure : failures) {
                 explain(failure, shrinks != null ? shrinks : failure.equals(failures.getFirst()), pool.getFirst());
             }
-            return failures.isEmpty() ? judge(campaign.coverage()) : VIOLATED;
+            int reached = measuresReach ? judge(new ReachReport(reach, build.classPath()), reach) : 0;
+ return !failures.isEmpty() ? VIOLATED : measuresReach ? reached : judge(campaign.coverage());
         } finally {
             pool.forEach(Worker::close);
         }
+    }
+
+    private int judge(ReachReport report, Path folder) throws IOException {
+        report.percentages().forEach((module, percent) -> print(String.format(Locale.ROOT, "%s: %.1f %% of the branches", module, percent)));
+        print("the others are listed in " + Files.write(folder.resolve("missed.txt"), report.missedBranches()));
+        List<String> shortfalls = report.shortfalls(root().resolve("simulation/reach.properties"));
+        shortfalls.forEach(this::print);
+        return shortfalls.isEmpty() ? CommandLine.ExitCode.OK : MISSED;
     }
 
     private int judge(Coverage coverage) {
@@ -250,33 +323,41 @@ public final class SimulateCommand implements Callable<Integer> {
         print("no invariant was violated, but " + missing.size() + " pairs never overlapped"
                 + (missing.isEmpty() ? "" : ", such as " + missing.subList(0, Math.min(5, missing.size())))
                 + (coverage.unfired().isEmpty() ? "" : ", and these triggers never fired: " + coverage.unfired()));
-        return PAIR_MISSED;
+        return MISSED;
     }
 
     /** Saves a failure at once, because the campaign or the shrinking may be interrupted. */
     private String save(Failure failure) {
+        return save(Objects.requireNonNullElse(mutant, ""), failure);
+    }
+
+    private String save(String mutants, Failure failure) {
         try {
-            return failure.save(folderOf(failure.plan()), replayOptions());
+            return failure.save(folderOf(mutants, failure.plan()), replayOptions(mutants));
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
     }
 
-    private String replayOptions() {
-        return mutant == null ? "" : " --mutant " + mutant;
-    }
+    private static String replayOptions(String mutants) {
+ return mutants.isEmpty() ? "" : " --mutant " + mutants;
+}
 
     private void explain(Failure failure, boolean shrink, Worker worker) throws IOException {
         Path folder = folderOf(failure.plan());
         String explanation = save(failure);
         if (shrink && failure.report().violated() != Invariant.SIMULATOR) {
             print("shrinking the plan in " + folder);
-            explanation = failure.shrink(worker, this::print).save(folder.resolve("shrunk"), replayOptions());
+            explanation = failure.shrink(worker, this::print).save(folder.resolve("shrunk"), replayOptions(Objects.requireNonNullElse(mutant, "")));
         }
         print("\n" + explanation);
     }
 
     private Path folderOf(Plan plan) {
-        return out.resolve((mutant == null ? "" : mutant + "-") + plan.seed());
+        return folderOf(Objects.requireNonNullElse(mutant, ""), plan);
+    }
+
+    private Path folderOf(String mutants, Plan plan) {
+        return out.resolve((mutants.isEmpty() ? "" : mutants + "-") + plan.seed());
     }
 }

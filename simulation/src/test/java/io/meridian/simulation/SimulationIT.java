@@ -105,7 +105,7 @@ class SimulationIT {
             for (int seed = 0; seed < 16; seed++) {
                 Step outage = new Step(
                         Trigger.IDLE, 2_000 + 37 * seed, Action.REGION_OUTAGE, Target.DATABASE_LEADER, 0, seed, 300);
-                Report report = worker.run(new Plan(seed, shape, 1, List.of(), false, List.of(outage)), true);
+                Report report = worker.run(new Plan(seed, Tuning.STANDARD, shape, 1, List.of(), false, List.of(outage)), true);
 
                 assertThat(report.violated()).as("seed " + seed).isNull();
                 assertThat(report.timeline()).anyMatch(line -> line.endsWith("ms into the outage"));
@@ -121,7 +121,7 @@ class SimulationIT {
     void aGroupSurvivesTheOutageOfARegionWhileItsVotersAreReplaced() throws IOException {
         int survived = 0;
         try (Worker worker = new Worker(build())) {
-            for (long seed = 27; seed < 20 * 32; seed += 32) {
+            for (long seed = 15; seed < 20 * 32; seed += 32) {
                 Plan plan = RandomPlans.of(seed);
                 Report report = worker.run(plan, true);
 
@@ -149,7 +149,10 @@ class SimulationIT {
                         simulate("--minutes", "1", "--plan", invalid.toString()),
                         simulate("--plan", invalid.toString()),
                         simulate("--plan", folder.resolve("absent").toString()),
-                        simulate("--seed", "1", "--mutant", "absent")))
+                        simulate("--detect", "all"),
+ simulate("--scenarios", "1", "--detect", "absent"),
+ simulate("--seed", "1", "--reach"),
+ simulate("--seed", "1", "--mutant", "absent")))
                 .allSatisfy(run -> {
                     assertThat(run.status()).isEqualTo(2);
                     assertThat(run.output()).isNotBlank().doesNotContain("running", "Exception");
@@ -170,7 +173,7 @@ class SimulationIT {
                         } catch (IOException _) {}
                         Node node = new Node(config, given, backupCheck);""")));
 
-        try (Worker worker = new Worker(opening.compile(build(), SourceTree.ROOT, folder.resolve("classes")))) {
+        try (Worker worker = new Worker(build()).mutate(opening.compile(build(), SourceTree.ROOT, folder.resolve("classes")))) {
             Report report = worker.run(RandomPlans.of(1), false);
 
             assertThat(report.violated()).isEqualTo(Invariant.SIMULATOR);
@@ -208,7 +211,7 @@ class SimulationIT {
                         "")));
         Plan plan = Plan.parse(Files.readString(MODULE.resolve("plans/old-leader-extends-the-source-log.json")));
 
-        try (Worker worker = new Worker(unfrozen.compile(build(), SourceTree.ROOT, folder.resolve("classes")))) {
+        try (Worker worker = new Worker(build()).mutate(unfrozen.compile(build(), SourceTree.ROOT, folder.resolve("classes")))) {
             boolean wasCorrected = false;
             for (int i = 0; i < MUTANT_SCHEDULES && !wasCorrected; i++) {
                 Report report = worker.run(plan.withSeed(plan.seed() + i), true);

@@ -22,13 +22,19 @@ import java.util.Set;
  * between nodes.
  */
 public final class Expiry {
-    private static final long LATE_NANOS = Duration.ofSeconds(1).toNanos();
-    private static final long EARLY_NANOS = Duration.ofMillis(250).toNanos();
+    /** How long before and after its expiry a key may disappear. */
+    public record Tolerance(Duration early, Duration late) {
+        public static final Tolerance STANDARD = new Tolerance(Duration.ofMillis(250), Duration.ofSeconds(1));
+    }
 
     private Expiry() {}
 
     /** Checks the keys that were written with a TTL, and ignores all others. */
     public static Verdict check(List<Operation> operations) {
+        return check(operations, Tolerance.STANDARD);
+    }
+
+    public static Verdict check(List<Operation> operations, Tolerance tolerance) {
         Map<String, Operation> writes = writes(operations);
         Map<String, List<Operation>> reads = new LinkedHashMap<>();
         operations.stream()
@@ -38,7 +44,7 @@ public final class Expiry {
                         .add(read));
         List<Verdict> verdicts = new ArrayList<>();
         writes.forEach(
-                (key, write) -> check(write, reads.getOrDefault(key, List.of())).ifPresent(verdicts::add));
+                (key, write) -> check(write, reads.getOrDefault(key, List.of()), tolerance).ifPresent(verdicts::add));
         long found = reads.values().stream()
                 .flatMap(List::stream)
                 .filter(Expiry::isFound)
@@ -65,14 +71,14 @@ public final class Expiry {
         return writes;
     }
 
-    private static Optional<Verdict> check(Operation write, List<Operation> reads) {
+    private static Optional<Verdict> check(Operation write, List<Operation> reads, Tolerance tolerance) {
         List<Operation> misses = new ArrayList<>();
         for (Operation read : reads) {
             if (isFound(read)) {
                 if (!read.result().equals(new Result.Text(((Call.SetWithTtl) write.call()).value()))) {
                     return broken("has a value that nobody wrote", write, read);
                 }
-                if (read.callNanos() > latestExpiry(write) + LATE_NANOS) {
+                if (read.callNanos() - tolerance.late().toNanos() > latestExpiry(write)) {
                     return broken("is visible more than a second after its expiry", write, read);
                 }
                 Optional<Operation> earlierMiss = misses.stream()
@@ -82,7 +88,7 @@ public final class Expiry {
                     return broken("reappeared after it had expired", write, earlierMiss.get(), read);
                 }
             } else if (mustFollow(write, read) || wasFoundBefore(reads, read)) {
-                if (read.returnNanos() < earliestExpiry(write) - EARLY_NANOS) {
+                if (read.returnNanos() < earliestExpiry(write) - tolerance.early().toNanos()) {
                     return broken("expired early", write, read);
                 }
                 misses.add(read);
@@ -119,7 +125,7 @@ public final class Expiry {
         if (((Call.SetWithTtl) write.call()).isAbsolute()) {
             return earliestExpiry(write);
         }
-        return write.isOk() ? write.returnNanos() + ttlNanos(write) : Long.MAX_VALUE - LATE_NANOS;
+        return write.isOk() ? write.returnNanos() + ttlNanos(write) : Long.MAX_VALUE;
     }
 
     private static long ttlNanos(Operation write) {

@@ -13,6 +13,7 @@ import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.JedisSocketFactory;
 import redis.clients.jedis.commands.ProtocolCommand;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisDataException;
@@ -37,6 +38,15 @@ public final class RespConnection implements AutoCloseable {
      * @param timeout applies to connecting and to each reply
      */
     public static RespConnection open(Address address, String token, Duration timeout) {
+        return new RespConnection(new Connection(new HostAndPort(address.host(), address.port()), config(token, timeout)));
+    }
+
+    /** The same, on a socket that the caller provides. */
+    public static RespConnection open(JedisSocketFactory sockets, String token, Duration timeout) {
+        return new RespConnection(new Connection(sockets, config(token, timeout)));
+    }
+
+    private static DefaultJedisClientConfig config(String token, Duration timeout) {
         DefaultJedisClientConfig.Builder config = DefaultJedisClientConfig.builder()
                 .timeoutMillis(Math.toIntExact(timeout.toMillis()))
                 // Older builds block CLIENT SETINFO until they have loaded their users.
@@ -45,7 +55,7 @@ public final class RespConnection implements AutoCloseable {
         if (!token.isEmpty()) {
             config.password(token);
         }
-        return new RespConnection(new Connection(new HostAndPort(address.host(), address.port()), config.build()));
+        return config.build();
     }
 
     /** Sends one command and returns its reply: a String, a Long, or a List of these; empty for nil. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.chaos.client;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.meridian.chaos.history.Level;
@@ -17,22 +16,46 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** Stateless HTTP requests to one node. The session is the token that each response carries. */
 public final class RestNodeClient implements NodeClient {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String SYNC_TOKEN = "Upstash-Sync-Token";
 
-    /** The JDK's client retries a POST only if it could not connect at all. */
-    private static final HttpClient HTTP =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-
-    private final Address address;
+    private final Transport transport;
     private final String password;
-    private final Duration timeout;
     private Level level = Level.SESSION;
     private String token = "";
+
+    /** Sends a POST request once. */
+    @FunctionalInterface
+    public interface Transport {
+        Response post(String path, Map<String, String> headers, String body) throws IOException, InterruptedException;
+    }
+
+    /** The body of a response, and its session token. */
+    public record Response(String body, Optional<String> token) {}
+
+    private record JdkTransport(Address address, Duration timeout) implements Transport {
+        /** The JDK's client retries a POST only if it could not connect at all. */
+        private static final HttpClient HTTP =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+        @Override
+        public Response post(String path, Map<String, String> headers, String body)
+                throws IOException, InterruptedException {
+            HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + address + path))
+                    .timeout(timeout)
+                    .POST(BodyPublishers.ofString(body));
+            headers.forEach(request::header);
+            HttpResponse<String> response = HTTP.send(request.build(), BodyHandlers.ofString());
+            return new Response(response.body(), response.headers().firstValue(SYNC_TOKEN));
+        }
+    }
 
     /**
      * Creates a client that connects on its first request.
@@ -41,18 +64,27 @@ public final class RestNodeClient implements NodeClient {
      * @param timeout applies to each request
      */
     public RestNodeClient(Address address, String password, Duration timeout) {
-        this.address = address;
+        this(new JdkTransport(address, timeout), password);
+    }
+
+    public RestNodeClient(Transport transport, String password) {
+        this.transport = transport;
         this.password = password;
-        this.timeout = timeout;
     }
 
     @Override
     public List<Answer> send(List<List<String>> commands) {
         boolean isPipeline = commands.size() > 1;
+        Map<String, String> headers = new LinkedHashMap<>();
+        headers.put("Authorization", "Bearer " + password);
+        headers.put("Meridian-Consistency", level.setting());
+        if (!token.isEmpty()) {
+            headers.put(SYNC_TOKEN, token);
+        }
         try {
-            HttpRequest request = request(isPipeline ? "/pipeline" : "/", isPipeline ? commands : commands.getFirst());
-            HttpResponse<String> response = HTTP.send(request, BodyHandlers.ofString());
-            response.headers().firstValue(SYNC_TOKEN).ifPresent(newer -> token = newer);
+            String body = JSON.writeValueAsString(isPipeline ? commands : commands.getFirst());
+            Response response = transport.post(isPipeline ? "/pipeline" : "/", headers, body);
+            token = response.token().orElse(token);
             return answers(JSON.readTree(response.body()), commands.size());
         } catch (IOException e) {
             return Collections.nCopies(commands.size(), new Answer.Lost("HTTP: " + e));
@@ -73,18 +105,6 @@ public final class RestNodeClient implements NodeClient {
         List<Answer> answers = new ArrayList<>();
         body.forEach(entry -> answers.add(answer(entry)));
         return answers;
-    }
-
-    private HttpRequest request(String path, Object body) throws JsonProcessingException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + address + path))
-                .timeout(timeout)
-                .header("Authorization", "Bearer " + password)
-                .header("Meridian-Consistency", level.setting())
-                .POST(BodyPublishers.ofString(JSON.writeValueAsString(body)));
-        if (!token.isEmpty()) {
-            request.header(SYNC_TOKEN, token);
-        }
-        return request.build();
     }
 
     private static Answer answer(JsonNode entry) {

@@ -84,6 +84,10 @@ public record Operation(
                 0);
     }
 
+    public Operation withoutPosition() {
+        return new Operation(process, session, call, key, result, callNanos, returnNanos, outcome, place, level, 0);
+    }
+
     /** Returns the same call with another result. */
     public Operation withResult(Result other) {
         return new Operation(

@@ -2,30 +2,40 @@
 package io.meridian.chaos.workload;
 
 import io.meridian.chaos.client.NodeClient;
-import io.meridian.chaos.client.PlainRedisClient;
 import io.meridian.chaos.client.RespConnection;
-import io.meridian.chaos.client.RespNodeClient;
-import io.meridian.chaos.client.RestNodeClient;
-import io.meridian.chaos.cluster.Cluster;
+import io.meridian.chaos.cluster.Builds;
+import io.meridian.chaos.history.Place;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 
-/** Opens client connections to nodes. */
-@FunctionalInterface
+/** The nodes that a workload's clients use, and their connections to them. */
 public interface Connector {
     /** One in this many connections uses REST. */
     int CONNECTIONS_PER_REST = 4;
 
-    /** Connects to a node, or throws a {@code JedisException}. The timeout applies to each reply. */
-    NodeClient open(Cluster cluster, String node, Duration timeout, Random random);
+    /** The names of the nodes, by region. */
+    Map<String, List<String>> regions();
 
-    /** Connects to Meridian, over RESP or REST. */
-    Connector MERIDIAN = (cluster, node, timeout, random) -> random.nextInt(CONNECTIONS_PER_REST) == 0
-            ? new RestNodeClient(cluster.rest(node), cluster.layout().token(), timeout)
-            : new RespNodeClient(
-                    RespConnection.open(cluster.resp(node), cluster.layout().token(), timeout));
+    default List<String> nodes() {
+        return regions().values().stream().flatMap(List::stream).toList();
+    }
 
-    /** Connects to plain Redis. */
-    Connector REDIS = (cluster, node, timeout, _) -> new PlainRedisClient(
-            RespConnection.open(cluster.resp(node), cluster.layout().token(), timeout));
+    /** The nodes at which the final reads are tried. */
+    List<String> voters();
+
+    List<String> edges();
+
+    Place placeOf(String node);
+
+    /** Empty unless the nodes are upgraded during the run. */
+    Optional<Builds> builds();
+
+    /** Connects to a node over any protocol, or throws a {@code JedisException}. The timeout applies to each reply. */
+    NodeClient open(String node, Duration timeout, Random random);
+
+    /** The same, always over RESP. */
+    RespConnection openResp(String node, Duration timeout);
 }

@@ -5,21 +5,18 @@ import io.meridian.chaos.history.Call;
 import java.util.List;
 import java.util.Locale;
 
-/** A job queue built on a list. */
-enum JobQueue {
-    /** A queue with many consumers. A job is lost if the reply that carries it is lost. */
-    SHARED("queue:shared", ""),
-    /** A queue with a single consumer. */
-    ALONE("queue:alone", ""),
-    /** A reliable queue, which moves popped jobs to another list. */
-    KEPT("queue:kept", "queue:kept:taken");
-
-    private final String key;
-    private final String into;
-
-    JobQueue(String key, String into) {
-        this.key = key;
-        this.into = into;
+/**
+ * A job queue built on a list.
+ *
+ * @param into the list to which popped jobs move; empty for none, and then a job is lost if its reply is
+ */
+record JobQueue(String key, String into) {
+    /** A queue with a single consumer, one with many, and a reliable one. */
+    static List<JobQueue> all(String prefix) {
+        return List.of(
+                new JobQueue(prefix + "queue:alone", ""),
+                new JobQueue(prefix + "queue:shared", ""),
+                new JobQueue(prefix + "queue:kept", prefix + "queue:kept:taken"));
     }
 
     /** Pushes a job. */

@@ -5,8 +5,8 @@ package io.meridian.chaos.workload;
 record Keys(KeyRing registers, KeyRing counters, KeyRing lists) {
     static Keys of(Workload.Settings settings) {
         return new Keys(
-                new KeyRing("register:", settings.activeKeys(), settings.usesPerKey()),
-                new KeyRing("counter:", settings.activeKeys(), settings.usesPerKey()),
-                new KeyRing("list:", settings.activeKeys(), settings.usesPerKey()));
+                new KeyRing(settings.prefix() + "register:", settings.activeKeys(), settings.usesPerKey()),
+                new KeyRing(settings.prefix() + "counter:", settings.activeKeys(), settings.usesPerKey()),
+                new KeyRing(settings.prefix() + "list:", settings.activeKeys(), settings.usesPerKey()));
     }
 }

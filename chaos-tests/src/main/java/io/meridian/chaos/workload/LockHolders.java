@@ -55,7 +55,7 @@ final class LockHolders implements Activity {
     @Override
     public void runOnce(RoamingSession session) {
         Random random = session.random();
-        String key = "lock:" + random.nextInt(LOCKS);
+        String key = session.key("lock:" + random.nextInt(LOCKS));
         String holder = session.uniqueValue();
         long millis = random.nextLong(TTL_MILLIS_MIN, TTL_MILLIS_MAX);
         Operation locked = run(session, new Call.Lock(holder, millis), key, LOCK, holder, Long.toString(millis));

@@ -18,16 +18,18 @@ final class Publishers implements Activity {
     @Override
     public void runOnce(RoamingSession session) {
         String message = session.uniqueValue();
+        String counter = session.key(COUNTER);
+        String channel = session.key(CHANNEL);
         if (session.random().nextBoolean()) {
-            publish(session, message, List.of("EVAL", INCREMENT_AND_PUBLISH, "1", COUNTER, CHANNEL, message));
-        } else if (session.send("INCR", COUNTER) instanceof Answer.Value count) {
-            publish(session, message, List.of("PUBLISH", CHANNEL, message + ":" + count.reply()));
+            publish(session, message, List.of("EVAL", INCREMENT_AND_PUBLISH, "1", counter, channel, message));
+        } else if (session.send("INCR", counter) instanceof Answer.Value count) {
+            publish(session, message, List.of("PUBLISH", channel, message + ":" + count.reply()));
         } else {
             session.disconnect();
         }
     }
 
     private static void publish(RoamingSession session, String message, List<String> command) {
-        session.pipeline(List.of(new RoamingSession.Step(new Call.Publish(message), CHANNEL, command)));
+        session.pipeline(List.of(new RoamingSession.Step(new Call.Publish(message), session.key(CHANNEL), command)));
     }
 }

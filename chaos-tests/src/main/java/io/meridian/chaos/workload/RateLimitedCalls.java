@@ -38,7 +38,7 @@ final class RateLimitedCalls implements Activity {
     public void runOnce(RoamingSession session) {
         Random random = session.random();
         boolean slides = random.nextBoolean();
-        String key = slides ? "limit:sliding" : "limit:fixed";
+        String key = session.key(slides ? "limit:sliding" : "limit:fixed");
         for (int left = random.nextInt(CALLS_MAX); left >= 0; left--) {
             long now = System.currentTimeMillis();
             long window = now / WINDOW_MILLIS;

@@ -3,7 +3,6 @@ package io.meridian.chaos.workload;
 
 import io.meridian.chaos.client.Answer;
 import io.meridian.chaos.client.NodeClient;
-import io.meridian.chaos.cluster.Cluster;
 import io.meridian.chaos.history.Call;
 import io.meridian.chaos.history.Level;
 import io.meridian.chaos.history.Operation;
@@ -12,6 +11,7 @@ import io.meridian.chaos.history.Recorder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -44,12 +44,14 @@ final class RoamingSession {
     /** One in this many reads asks for the index at which it was served. */
     private static final int READS_PER_INDEX = 3;
 
+    private static final List<Level> LEVELS = List.of(Level.values());
+
     private static final Duration LONG_SYNC_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration SHORT_SYNC_TIMEOUT = Duration.ofMillis(1);
 
     private final int process;
     private final String region;
-    private final Cluster cluster;
+    private final String prefix;
     private final Connector connector;
     private final Recorder recorder;
     private final Duration timeout;
@@ -70,19 +72,20 @@ final class RoamingSession {
      *
      * @param process the client's number
      * @param region the region that it usually connects to
+     * @param prefix of all its keys and channels
      * @param timeout the reply timeout
      */
     RoamingSession(
             int process,
             String region,
-            Cluster cluster,
-            Connector connector,
+            String prefix,
+ Connector connector,
             Recorder recorder,
             Duration timeout,
             Random random) {
         this.process = process;
         this.region = region;
-        this.cluster = cluster;
+        this.prefix = prefix;
         this.connector = connector;
         this.recorder = recorder;
         this.timeout = timeout;
@@ -96,17 +99,19 @@ final class RoamingSession {
     }
 
     private List<String> drawCandidates() {
-        if (!cluster.edges().isEmpty() && random.nextInt(CONNECTIONS_PER_DIRECT) != 0) {
-            return cluster.edges();
+        if (!connector.edges().isEmpty() && random.nextInt(CONNECTIONS_PER_DIRECT) != 0) {
+            return connector.edges();
         }
-        return random.nextInt(CONNECTIONS_PER_RANDOM_REGION) == 0
-                ? cluster.layout().nodes()
-                : cluster.layout().nodesOf(region);
+        return random.nextInt(CONNECTIONS_PER_RANDOM_REGION) == 0 ? connector.nodes() : nearNodes();
+    }
+
+    private List<String> nearNodes() {
+        return Objects.requireNonNull(connector.regions().get(region));
     }
 
     /** Starts a new session without a token, at another node of the client's region if it has one. */
     boolean restartAtAnotherNode() {
-        List<String> nodes = new ArrayList<>(cluster.layout().nodesOf(region));
+        List<String> nodes = new ArrayList<>(nearNodes());
         if (nodes.size() > 1) {
             nodes.remove(place.node());
         }
@@ -118,9 +123,9 @@ final class RoamingSession {
     private boolean connect(List<String> nodes) {
         String node = nodes.get(random.nextInt(nodes.size()));
         try {
-            NodeClient opened = connector.open(cluster, node, timeout, random);
+            NodeClient opened = connector.open(node, timeout, random);
             client = opened;
-            place = cluster.placeOf(node);
+            place = connector.placeOf(node);
             if (!token.isEmpty()) {
                 // The first read must be fresh with either timeout. With the short one, only the node ensures that.
                 Duration syncTimeout = random.nextBoolean() ? LONG_SYNC_TIMEOUT : SHORT_SYNC_TIMEOUT;
@@ -151,6 +156,11 @@ final class RoamingSession {
         return random;
     }
 
+    /** The key or channel with this name in the workload's part of the database. */
+    String key(String name) {
+        return prefix + name;
+    }
+
     /** Returns a value that is unique in the whole workload. */
     String uniqueValue() {
         written++;
@@ -171,15 +181,7 @@ final class RoamingSession {
     }
 
     private Level anyLevel() {
-        if (!cluster.edges().isEmpty()) {
-            List<Level> all = List.of(Level.values());
-            return all.get(random.nextInt(all.size()));
-        }
-        int dice = random.nextInt(100);
-        if (dice < 55) {
-            return dice < 30 ? Level.LINEARIZABLE : Level.REGION;
-        }
-        return dice < 85 ? Level.SESSION : Level.EVENTUAL;
+        return LEVELS.get(random.nextInt(LEVELS.size()));
     }
 
     /** Whether the current connection supports WATCH. */

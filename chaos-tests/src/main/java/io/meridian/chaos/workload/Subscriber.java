@@ -4,7 +4,6 @@ package io.meridian.chaos.workload;
 import io.meridian.chaos.client.Answer;
 import io.meridian.chaos.client.NodeClient;
 import io.meridian.chaos.client.RespConnection;
-import io.meridian.chaos.cluster.Cluster;
 import io.meridian.chaos.history.Call;
 import io.meridian.chaos.history.Level;
 import io.meridian.chaos.history.Place;
@@ -32,7 +31,7 @@ final class Subscriber {
 
     private final int process;
     private final List<String> nodes;
-    private final Cluster cluster;
+    private final String prefix;
     private final Connector connector;
     private final Recorder recorder;
     private final Duration replyTimeout;
@@ -51,15 +50,15 @@ final class Subscriber {
     Subscriber(
             int process,
             List<String> nodes,
-            Cluster cluster,
-            Connector connector,
+            String prefix,
+ Connector connector,
             Recorder recorder,
             Duration replyTimeout,
             Random random,
             CountDownLatch stop) {
         this.process = process;
         this.nodes = nodes;
-        this.cluster = cluster;
+        this.prefix = prefix;
         this.connector = connector;
         this.recorder = recorder;
         this.replyTimeout = replyTimeout;
@@ -72,7 +71,7 @@ final class Subscriber {
         while (!stop.await(RECONNECT_MILLIS, TimeUnit.MILLISECONDS) && !recorder.isFull()) {
             String node = nodes.get(random.nextInt(nodes.size()));
             try (RespConnection opened =
-                    RespConnection.open(cluster.resp(node), cluster.layout().token(), IDLE_TIMEOUT)) {
+                    connector.openResp(node, IDLE_TIMEOUT)) {
                 messages = opened;
                 listen(opened, node);
             } catch (JedisException lost) {
@@ -92,10 +91,10 @@ final class Subscriber {
 
     private void listen(RespConnection opened, String node) {
         connections++;
-        Place place = cluster.placeOf(node);
+        Place place = connector.placeOf(node);
         Call subscribe = new Call.Subscribe();
         Recorder.Pending pending = begin(subscribe, place);
-        Answer answer = opened.pipeline(List.of(List.of("SUBSCRIBE", Publishers.CHANNEL)))
+        Answer answer = opened.pipeline(List.of(List.of("SUBSCRIBE", prefix + Publishers.CHANNEL)))
                 .getFirst();
         boolean isSubscribed = Exchange.complete(pending, subscribe, answer).isOk();
         int left = random.nextInt(MESSAGES_PER_CONNECTION_MAX);
@@ -109,7 +108,7 @@ final class Subscriber {
             List<String> elements =
                     new ArrayList<>(List.of(fields.getLast().toString().split(":", 2)));
             // At an edge, a message may overtake the invalidation of the counter, which has another connection.
-            if (random.nextInt(MESSAGES_PER_READ) == 0 && !cluster.edges().contains(node)) {
+            if (random.nextInt(MESSAGES_PER_READ) == 0 && !connector.edges().contains(node)) {
                 elements.addAll(read(node));
             }
             received.ok(new Result.Elements(elements), 0);
@@ -118,14 +117,14 @@ final class Subscriber {
 
     private Recorder.Pending begin(Call call, Place place) {
         return recorder.begin(
-                process, "s" + process + "." + connections, call, Publishers.CHANNEL, place, Level.EVENTUAL);
+                process, "s" + process + "." + connections, call, prefix + Publishers.CHANNEL, place, Level.EVENTUAL);
     }
 
     /** Reads the counter on a new connection without a session token; empty if the node does not answer. */
     private List<String> read(String node) {
-        try (NodeClient client = connector.open(cluster, node, replyTimeout, random)) {
+        try (NodeClient client = connector.open(node, replyTimeout, random)) {
             client.level(random.nextBoolean() ? Level.EVENTUAL : Level.SESSION);
-            return switch (client.send(List.of(List.of("GET", Publishers.COUNTER)))
+            return switch (client.send(List.of(List.of("GET", prefix + Publishers.COUNTER)))
                     .getFirst()) {
                 case Answer.Value shown -> List.of(shown.reply().toString());
                 case Answer.Nil _ -> List.of("0");

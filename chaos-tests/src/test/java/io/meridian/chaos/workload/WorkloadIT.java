@@ -52,7 +52,7 @@ class WorkloadIT {
     }
 
     private Workload workload(Cluster cluster) {
-        return new Workload(cluster, Connector.REDIS, recorder, settings());
+        return new Workload(new ClusterConnector(cluster, true), recorder, settings());
     }
 
     private void awaitOperations(int more) {

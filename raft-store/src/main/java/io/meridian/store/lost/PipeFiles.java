@@ -11,6 +11,7 @@ import io.meridian.engine.entry.Transaction;
 import io.meridian.engine.family.topic.LostTransactions;
 import io.meridian.engine.queue.model.JsonWriter;
 import io.meridian.engine.topic.ReplayBatch;
+import io.meridian.store.log.Folders;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.FileOutputStream;
@@ -150,6 +151,8 @@ final class PipeFiles implements Closeable {
                     folder.resolve(withheld.contains(name) ? name + UNCHECKED : name),
                     StandardCopyOption.ATOMIC_MOVE);
         }
+        // The new files must survive a power loss before those that they replace are deleted.
+        Folders.sync(folder);
         for (int database : databases) {
             for (String name : List.of("database-" + database + HELD, "database-" + database + HELD_RECORDS)) {
                 if (!files.containsKey(name)) {

@@ -15,13 +15,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.stream.LongStream;
 
 /** Runs the random plans of increasing seeds on several workers. */
 public final class Campaign {
@@ -67,27 +63,17 @@ public final class Campaign {
 
     /** Returns the failures, by seed. */
     public List<Failure> run(List<Worker> workers) throws IOException, InterruptedException {
-        try (ExecutorService threads = Executors.newFixedThreadPool(workers.size())) {
-            List<Callable<Worker>> tasks = workers.stream()
-                    .<Callable<Worker>>map(worker -> () -> work(worker))
-                    .toList();
-            for (Future<Worker> done : threads.invokeAll(tasks)) {
-                var _ = done.get();
-            }
-        } catch (ExecutionException failed) {
-            throw new IOException("a worker cannot run: " + failed.getCause(), failed);
-        }
+        Worker.onEach(workers, this::work);
         progress.accept(summary());
         return failures.stream()
                 .sorted(Comparator.comparingLong(failure -> failure.plan().seed()))
                 .toList();
     }
 
-    private Worker work(Worker worker) throws IOException {
+    private void work(Worker worker) throws IOException {
         for (Optional<Job> job = next(); job.isPresent(); job = next()) {
             finish(job.get(), worker.run(job.get().plan(), false));
         }
-        return worker;
     }
 
     private synchronized Optional<Job> next() {
@@ -100,6 +86,12 @@ public final class Campaign {
         return started == settings.scenariosMax()
                 ? Optional.empty()
                 : Optional.of(new Job(settings.plans().apply(nextSeed()), OptionalLong.empty()));
+    }
+
+    /** The seeds with which a campaign begins, as long as it skips none. */
+    public static LongStream seeds(long first) {
+        return LongStream.iterate(0, n -> n + 1)
+                .map(n -> n % 3 == 2 ? ((first + 1) & ~1L) + n / 3 * 2 : (first | 1) + (n - n / 3) * 2);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.meridian.simulation.campaign;
 
 import io.meridian.simulation.disk.Disks;
 import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -92,8 +93,8 @@ public record Mutant(String name, String description, List<Edit> edits) {
         return sources;
     }
 
-    /** Compiles the changed sources into a folder, and returns a build that uses them. */
-    public Worker.Build compile(Worker.Build original, Path root, Path folder) throws IOException {
+    /** Compiles the changed sources into a folder, and returns the class files by the classes' names. */
+    public Map<String, Path> compile(Worker.Build original, Path root, Path folder) throws IOException {
         Disks.delete(folder);
         List<String> arguments = new ArrayList<>(List.of("-proc:none", "-nowarn", "-g", "-parameters"));
         arguments.addAll(List.of(
@@ -112,6 +113,14 @@ public record Mutant(String name, String description, List<Edit> edits) {
             throw new IllegalArgumentException(
                     "the mutant " + name + " does not compile:\n" + errors.toString(Charset.defaultCharset()));
         }
-        return original.with(folder.toAbsolutePath());
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.filter(file -> file.toString().endsWith(".class"))
+                    .collect(Collectors.toMap(
+                            file -> folder.relativize(file)
+                                    .toString()
+                                    .replaceFirst("\\.class$", "")
+                                    .replace(File.separatorChar, '.'),
+                            Path::toAbsolutePath));
+        }
     }
 }

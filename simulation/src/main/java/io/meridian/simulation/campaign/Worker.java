@@ -4,6 +4,7 @@ package io.meridian.simulation.campaign;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.meridian.simulation.disk.Disks;
 import io.meridian.simulation.patch.JdkPatch;
+import io.meridian.simulation.patch.Reach;
 import io.meridian.simulation.patch.RewritingLoader;
 import io.meridian.simulation.plan.Plan;
 import io.meridian.simulation.scenario.Report;
@@ -18,8 +19,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +49,7 @@ public final class Worker implements AutoCloseable {
             --add-exports=java.base/io.meridian.simulation.hooks=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED
             --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djdk.trackAllThreads=false
             -Duser.timezone=UTC -Duser.language=en -Duser.country=US -Djava.net.preferIPv4Stack=true
-            -Dcom.google.protobuf.use_unsafe_pre22_gencode=true
+            -Dcom.google.protobuf.use_unsafe_pre22_gencode=true -ea:io.meridian... -XX:+AllowRedefinitionToAddDeleteMethods
             -Djraft.byte_buf.size=1048576 -Djraft.max_collector_size_per_thread=4
             -Dio.netty.transport.noNative=true -Dio.netty.noKeySetOptimization=true -Dio.netty.allocator.type=unpooled
             -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false -Dio.netty.recycler.maxCapacityPerThread=0
@@ -58,15 +67,18 @@ public final class Worker implements AutoCloseable {
     }
 
     private final Build build;
+    private Map<String, Path> mutated = Map.of();
     private @Nullable Jvm jvm;
 
     /**
      * The code that a worker runs.
      *
-     * @param classPath with a mutant's classes first
-     * @param isOptimized whether the C2 compiler runs, which doubles the speed after some dozen scenarios
+     * @param options of its JVM
      */
-    public record Build(Path jdkPatch, List<Path> classPath, boolean isOptimized) {
+    public record Build(Path jdkPatch, List<Path> classPath, List<String> options) {
+        private static final String QUICK_START = "-XX:TieredStopAtLevel=1";
+        private static final String CHEAP_C2 = "-XX:MaxInlineLevel=5 -XX:FreqInlineSize=80 -XX:InlineSmallCode=800"
+                + " -XX:-DoEscapeAnalysis -XX:LoopUnrollLimit=0 -XX:-UseLoopPredicate -XX:-LoopUnswitching";
         /** The classes of this JVM. */
         public static Build current(Path patches) throws IOException {
             return new Build(
@@ -74,18 +86,24 @@ public final class Worker implements AutoCloseable {
                     Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                             .map(entry -> Path.of(entry).toAbsolutePath())
                             .toList(),
-                    false);
+                    List.of(QUICK_START));
         }
 
+        /**
+         * Lets the C2 compiler run, which is slower at first, and pays after some dozen scenarios. No method is much
+         * hotter than the others, so cheaper compilations gain more than better ones: they take a third of the time.
+         */
         public Build optimized() {
-            return new Build(jdkPatch, classPath, true);
+            return new Build(jdkPatch, classPath, List.of(CHEAP_C2.split(" ", -1)));
         }
 
-        Build with(Path overlay) {
+        /** Has each JVM record in this folder which branches it has taken. */
+        public Build measuringReach(Path folder) {
+            String option = "-D" + Reach.FOLDER_PROPERTY + "=" + folder.toAbsolutePath();
             return new Build(
                     jdkPatch,
-                    Stream.concat(Stream.of(overlay), classPath.stream()).toList(),
-                    isOptimized);
+                    classPath,
+                    Stream.concat(options.stream(), Stream.of(option)).toList());
         }
 
         String classPathText() {
@@ -110,9 +128,8 @@ public final class Worker implements AutoCloseable {
             List<String> command = new ArrayList<>();
             command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
             command.addAll(List.of(FLAGS.strip().split("\\s+")));
-            if (!build.isOptimized()) {
-                command.add("-XX:TieredStopAtLevel=1");
-            }
+            command.addAll(build.options());
+            command.add("-javaagent:" + writeAgent(folder));
             Stream.ofNullable(System.getenv("MERIDIAN_JAVA_OPTS"))
                     .flatMap(options -> Stream.of(options.split("\\s+")))
                     .filter(option -> !option.isEmpty())
@@ -135,6 +152,16 @@ public final class Worker implements AutoCloseable {
             RUNNING.add(this);
         }
 
+        private static Path writeAgent(Path folder) throws IOException {
+            Manifest manifest = new Manifest();
+            manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
+            manifest.getMainAttributes().putValue("Premain-Class", RewritingLoader.class.getName());
+            manifest.getMainAttributes().putValue("Can-Redefine-Classes", "true");
+            Path jar = folder.resolve("agent.jar");
+            new JarOutputStream(Files.newOutputStream(jar), manifest).close();
+            return jar;
+        }
+
         synchronized void stop() {
             process.destroy();
             process.onExit().join();
@@ -151,8 +178,37 @@ public final class Worker implements AutoCloseable {
         this.build = build;
     }
 
+    /** What a worker does on its own thread. */
+    interface Task {
+        void run(Worker worker) throws IOException;
+    }
+
+    /** Runs a task with each worker at the same time, and waits for all. */
+    static void onEach(List<Worker> workers, Task task) throws IOException, InterruptedException {
+        try (ExecutorService threads = Executors.newFixedThreadPool(workers.size())) {
+            List<Callable<Worker>> calls = workers.stream()
+                    .<Callable<Worker>>map(worker -> () -> {
+                        task.run(worker);
+                        return worker;
+                    })
+                    .toList();
+            for (Future<Worker> done : threads.invokeAll(calls)) {
+                var _ = done.get();
+            }
+        } catch (ExecutionException failed) {
+            throw new IOException("a worker cannot run: " + failed.getCause(), failed);
+        }
+    }
+
+    /** Makes later scenarios run with the classes of a mutant, as {@link Mutant#compile} returns them. */
+    public Worker mutate(Map<String, Path> classes) {
+        mutated = classes;
+        return this;
+    }
+
     /** Runs a scenario. If the JVM dies, the report blames the simulator. */
     public Report run(Plan plan, boolean keepsTimeline) throws IOException {
+        
         if (jvm != null && jvm.scenarios == SCENARIOS_PER_JVM) {
             close();
         }
@@ -160,12 +216,16 @@ public final class Worker implements AutoCloseable {
         jvm = running;
         running.scenarios++;
         Writer requests = running.process.outputWriter(StandardCharsets.UTF_8);
-        requests.write(JSON.writeValueAsString(new WorkerMain.Request(plan, keepsTimeline)) + "\n");
+        requests.write(JSON.writeValueAsString(new WorkerMain.Request(plan, keepsTimeline, mutated)) + "\n");
         requests.flush();
         StringBuilder other = new StringBuilder();
         for (String line = running.reports.readLine(); line != null; line = running.reports.readLine()) {
             if (line.startsWith("{")) {
                 return JSON.readValue(line, Report.class);
+            }
+            if (line.equals(WorkerMain.NEEDS_NEW_JVM)) {
+                close();
+                return run(plan, keepsTimeline);
             }
             other.append(line).append('\n');
         }

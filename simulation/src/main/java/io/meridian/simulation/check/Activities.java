@@ -41,6 +41,14 @@ public final class Activities {
             isConfinedTo = List.of(regions)::contains;
         }
 
+        /** Whether another activity with one of these actions has been in effect since this one began. */
+        public boolean hasMet(Action... actions) {
+            return all.stream()
+                    .anyMatch(other -> !other.equals(this)
+                            && List.of(actions).contains(other.action)
+                            && other.overlaps(beganNanos, Long.MAX_VALUE));
+        }
+
         public void end(Effect result) {
             effect = result;
             endedNanos = scheduler.nowNanos();

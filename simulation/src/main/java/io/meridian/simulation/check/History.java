@@ -5,9 +5,13 @@ import io.meridian.chaos.history.Recorder;
 import io.meridian.simulation.cluster.Database;
 import io.meridian.simulation.runtime.Scheduler;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** What the clients were told, and the events that weaken the guarantees. */
@@ -22,6 +26,12 @@ public final class History {
     private final List<Restore> databaseRestores = new ArrayList<>();
     private final List<Restore> clusterRestores = new ArrayList<>();
     private final Set<String> exposed = new HashSet<>();
+    // By the arguments of AUTH: when the revocation was acknowledged.
+    private final Map<String, Long> revokedNanos = new HashMap<>();
+    // When a group began a new epoch, or its data was replaced.
+    private final List<Long> breaksNanos = new ArrayList<>();
+    private Consumer<Write> onAcknowledgement = _ -> {};
+    private BiConsumer<String, Integer> onConfirmation = (_, _) -> {};
     private int values;
     private int sessions;
     private int failovers;
@@ -48,8 +58,35 @@ public final class History {
         return ++sessions;
     }
 
+    void watch(Consumer<Write> acknowledgements, BiConsumer<String, Integer> confirmations) {
+        onAcknowledgement = acknowledgements;
+        onConfirmation = confirmations;
+    }
+
     public void add(Write write) {
         writes.add(write);
+        if (write.isAcknowledged()) {
+            onAcknowledgement.accept(write);
+        }
+    }
+
+    /** Records that the revocation of a login has been acknowledged. */
+    public void revoke(String login) {
+        revokedNanos.putIfAbsent(login, scheduler.nowNanos());
+    }
+
+    /** Whether a write that is sent with this login at this time must be refused. */
+    public boolean isRevoked(String login, long nanos) {
+        return isUnbroken() && revokedNanos.getOrDefault(login, Long.MAX_VALUE) < nanos;
+    }
+
+    /** Records that some group's state may no longer follow from what clients have seen. */
+    public void addBreak() {
+        breaksNanos.add(scheduler.nowNanos());
+    }
+
+    public List<Long> breaksNanos() {
+        return List.copyOf(breaksNanos);
     }
 
     /** Records the values that one transaction has written. */
@@ -62,15 +99,17 @@ public final class History {
     }
 
     /** Records that WAITAOF has counted all regions after this value was written. */
-    public void confirm(String value) {
-        confirmed.add(value);
-    }
+    public void confirm(String value, int otherRegions) {
+ if (confirmed.add(value)) {
+ onConfirmation.accept(value, otherRegions);
+}
+}
 
     boolean isConfirmed(Write write) {
         return confirmed.contains(write.value());
     }
 
-    List<Write> writesTo(Database database) {
+    public List<Write> writesTo(Database database) {
         return writes.stream()
                 .filter(write -> write.database().equals(database))
                 .toList();
@@ -96,7 +135,7 @@ public final class History {
     }
 
     /** When the first failover or restore of this database began; {@link Long#MAX_VALUE} if none has. */
-    long cutNanos(Database database) {
+    public long cutNanos(Database database) {
         return restoresOf(database).stream()
                 .mapToLong(Restore::requestedNanos)
                 .reduce(exposed.contains(database.label()) ? firstFailoverNanos : Long.MAX_VALUE, Math::min);
@@ -133,10 +172,12 @@ public final class History {
 
     /** Records that a group has replaced a database's data with that of a backup. */
     void databaseRestored() {
+ addBreak();
         databaseRestores.forEach(restore -> restore.applied(scheduler.nowNanos()));
     }
 
     public void addClusterRestore(Restore restore) {
+ addBreak();
         databaseRestores.forEach(earlier -> earlier.setCertain(false));
         clusterRestores.add(restore);
     }
@@ -166,7 +207,7 @@ public final class History {
     }
 
     /** Whether all groups still have their first history. */
-    boolean isUnbroken() {
+    public boolean isUnbroken() {
         return failovers == 0 && clusterRestores.isEmpty();
     }
 }

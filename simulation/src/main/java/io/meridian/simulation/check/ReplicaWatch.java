@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.simulation.check;
 
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.PeerId;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.database.RestoreLock;
@@ -9,11 +11,15 @@ import io.meridian.engine.entry.Section;
 import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.KeyOwnership.Stage;
 import io.meridian.engine.placement.Layout;
+import io.meridian.metadata.Topology;
 import io.meridian.simulation.cluster.Cluster;
+import io.meridian.simulation.cluster.Configuration;
 import io.meridian.simulation.cluster.Database;
 import io.meridian.simulation.cluster.Invariant;
+import io.meridian.simulation.cluster.Machine;
 import io.meridian.simulation.cluster.Signals;
 import io.meridian.simulation.cluster.Timeline;
+import io.meridian.simulation.disk.Disk;
 import io.meridian.simulation.hooks.Hooks;
 import io.meridian.simulation.patch.Probe;
 import io.meridian.simulation.plan.Trigger;
@@ -23,6 +29,7 @@ import io.meridian.store.state.AppliedState;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.lang.ref.WeakReference;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,6 +64,7 @@ public final class ReplicaWatch implements Hooks.Observer {
     private final Timeline timeline;
     private final History history;
     private final Signals signals;
+    private final DurabilityWatch durability;
 
     private final Map<Position, Applied> entries = new HashMap<>();
     // By node and group.
@@ -66,6 +74,8 @@ public final class ReplicaWatch implements Hooks.Observer {
     private final Set<Integer> deletedDatabases = new HashSet<>();
     private final Map<String, String> leaders = new HashMap<>();
 
+    // The entry with which a group has taken on a layout.
+    private final Map<Opening, DurabilityWatch.Entry> openings = new HashMap<>();
     // The latest layout generation that any replica in a region has had.
     private final Map<Copy, Long> generations = new HashMap<>();
 
@@ -87,19 +97,29 @@ public final class ReplicaWatch implements Hooks.Observer {
 
     private record Copy(String region, String group, int database) {}
 
+    private record Opening(String group, int database, long generation) {}
+
     private record Lineage(int clusterRestores, String group, long incarnation) {}
 
     private record Position(Lineage lineage, long epoch, long index) {}
 
     /** @param previousIndex of the entry that the replica applied before it; 0 if it began with a snapshot */
-    private record Applied(String node, long checksum, long previousIndex) {}
+    private record Applied(String node, long checksum, long previousIndex, Summary after) {}
+
+    /** What can be compared of a state at each entry, because it costs less than a digest. */
+    private record Summary(long keys, long millis, int featureLevel) {
+        Summary(GroupState state) {
+            this(state.size(), state.epochMillis(), state.featureLevel());
+        }
+    }
 
     private record LastApplied(WeakReference<GroupState> state, long index) {}
 
     /** The state of the group's most advanced replica. */
     private record Newest(long epoch, long index, Map<Integer, KeyOwnership> ownerships, Object metadata) {}
 
-    public ReplicaWatch(Cluster cluster, History history, Signals signals) {
+    public ReplicaWatch(Cluster cluster, History history, Signals signals, DurabilityWatch durability) {
+ this.durability = durability;
         this.cluster = cluster;
         this.scheduler = cluster.scheduler();
         this.timeline = cluster.timeline();
@@ -118,6 +138,19 @@ public final class ReplicaWatch implements Hooks.Observer {
     /** The node that was last elected in a group. */
     public Optional<String> leaderOf(String group) {
         return Optional.ofNullable(leaders.get(group));
+    }
+
+    /** Whether each group has begun the epoch that a topology gives it. */
+    public boolean haveBegunEpochs(Topology topology) {
+        return topology.groups().stream().allMatch(group -> newest.entrySet().stream()
+                .anyMatch(known -> known.getKey().clusterRestores() == history.clusterRestores()
+                        && known.getKey().group().equals(group.id().toString())
+                        && known.getValue().epoch() >= group.lineage().getEpoch().getNumber()));
+    }
+
+    /** Whether a new group has the name of an earlier one, so that a name and an index are no position. */
+    public boolean hasReusedName() {
+        return newest.keySet().stream().map(Lineage::group).distinct().count() < newest.size();
     }
 
     /** The node at which a group last gave keys away. */
@@ -160,32 +193,38 @@ public final class ReplicaWatch implements Hooks.Observer {
                     if (lock.stage() == RestoreLock.Stage.RESTORED) {
                         restoring.add(Thread.currentThread());
                     } else if (lock.stage() == RestoreLock.Stage.LOCKED && lock.commands() > 0) {
-                        signals.fire(Trigger.PARTLY_LOADED, node);
+                        signals.fire(Trigger.PARTLY_LOADED);
                     }
                 }
-                case CHUNK_BUFFERED -> signals.fire(Trigger.PARTLY_LOADED, node);
+                case CHUNK_BUFFERED -> signals.fire(Trigger.PARTLY_LOADED);
                 case REPAIRING -> {
                     repairedChunks++;
                     scheduler.delay(Math.max(0, repairsStalledUntilNanos - scheduler.nowNanos()));
                 }
+                case PROPOSED -> signals.fire(Trigger.PROPOSED);
+                case RECOVERED -> recovered((io.meridian.store.backup.Recovery.Recovered) target);
                 case CONFIGURED -> {
+                    durability.configured(
+                            Disk.groupOf(Path.of(((NodeImpl) target).getGroupId())),
+                            ((com.alipay.sofa.jraft.conf.Configuration) arguments[0])
+                                    .getPeers().stream().map(PeerId::getIp).toList());
                     boolean isJoint = arguments[1] != null;
                     if (isJoint ? changingVoters.add(target) : changingVoters.remove(target)) {
-                        signals.fire(Trigger.VOTERS_CHANGING, node);
+                        signals.fire(Trigger.VOTERS_CHANGING);
                     }
                 }
                 case ELECTED -> {
                     leaders.put((String) APPLIER_GROUP.get((Applier) target), node);
-                    signals.fire(Trigger.ELECTED, node);
+                    signals.fire(Trigger.ELECTED);
                 }
                 case LOG_FROZEN -> {
                     // The fault LAGGING_LOG freezes logs too.
                     if (history.hasFailover()) {
-                        signals.fire(Trigger.LOG_FROZEN, node);
+                        signals.fire(Trigger.LOG_FROZEN);
                     }
                 }
-                case SNAPSHOT_BEGUN -> signals.fire(Trigger.SNAPSHOT_BEGUN, node);
-                case SNAPSHOT_REQUESTED -> signals.fire(Trigger.SNAPSHOT_REQUESTED, node);
+                case SNAPSHOT_BEGUN -> signals.fire(Trigger.SNAPSHOT_BEGUN);
+                case SNAPSHOT_REQUESTED -> signals.fire(Trigger.SNAPSHOT_REQUESTED);
             }
         } catch (RuntimeException failed) {
             // The node must not see it.
@@ -201,16 +240,25 @@ public final class ReplicaWatch implements Hooks.Observer {
         CRC32C checksum = new CRC32C();
         checksum.update(entry.array(), entry.offset(), entry.length());
         Position position = new Position(lineage, state.epoch(), index);
+        boolean isAmended = isAmended(entry);
         if (restoring.remove(Thread.currentThread()) && !entries.containsKey(position)) {
             history.databaseRestored();
+        }
+        if (state.isInitialized() && !isAmended && !entries.containsKey(position)) {
+            DurabilityWatch.Entry committed = durability.committed(group, index, entry);
+            state.ownerships()
+                    .forEach((database, ownership) -> openings.putIfAbsent(
+                            new Opening(group, database, ownership.layout().generation()), committed));
+            requireAllowedLevel(group, state.featureLevel());
         }
         if (state.isInitialized()) {
             compare(
                     position,
                     new Applied(
                             node,
-                            isAmended(entry) ? AMENDED : checksum.getValue(),
-                            last != null && last.state().refersTo(state) ? last.index() : 0));
+                            isAmended ? AMENDED : checksum.getValue(),
+                            last != null && last.state().refersTo(state) ? last.index() : 0,
+ new Summary(state)));
         }
 
         noteCopies(node, state.ownerships());
@@ -220,6 +268,31 @@ public final class ReplicaWatch implements Hooks.Observer {
             newest.put(lineage, now);
             advanced(node, group, before, now);
         }
+    }
+
+    private void requireAllowedLevel(String group, int level) {
+        if (level > Configuration.CAPPED_LEVEL) {
+            for (Machine machine : cluster.initialMachines()) {
+                if (cluster.configuration().isCapped(machine) && cluster.isMember(machine)) {
+                    throw Invariant.FEATURE_LEVELS.violated(
+                            "group " + group + " has level " + level + ", which " + machine + " does not allow");
+                }
+            }
+        }
+    }
+
+    /** Compares a state that was read from a backup and its archive with that of the replicas. */
+    private void recovered(io.meridian.store.backup.Recovery.Recovered found) {
+        GroupState state = found.state();
+        newest.keySet().stream()
+                .filter(lineage -> lineage.incarnation() == state.incarnation())
+                .flatMap(lineage -> Stream.ofNullable(entries.get(new Position(lineage, state.epoch(), found.index()))))
+                .filter(applied -> !applied.after().equals(new Summary(state)))
+                .findFirst()
+                .ifPresent(applied -> {
+                    throw Invariant.RESTORES.violated("backup %s yields %s at index %d, but a replica had %s"
+                            .formatted(found.backup().id(), new Summary(state), found.index(), applied));
+                });
     }
 
     private void noteCopies(String node, Map<Integer, KeyOwnership> ownerships) {
@@ -251,8 +324,8 @@ public final class ReplicaWatch implements Hooks.Observer {
     private void compare(Position position, Applied applied) {
         Applied first = entries.putIfAbsent(position, applied);
         if (first != null
-                && ((first.checksum() != applied.checksum()
-                                && Math.min(first.checksum(), applied.checksum()) != AMENDED)
+                && (((first.checksum() != applied.checksum() || !first.after().equals(applied.after()))
+ && Math.min(first.checksum(), applied.checksum()) != AMENDED)
                         || (first.previousIndex() != applied.previousIndex()
                                 && Math.min(first.previousIndex(), applied.previousIndex()) > 0))) {
             throw Invariant.SAME_ENTRIES.violated("at " + position + ": " + first + ", but " + applied);
@@ -262,10 +335,11 @@ public final class ReplicaWatch implements Hooks.Observer {
     private void advanced(String node, String group, Newest before, Newest now) {
         if (now.epoch() > before.epoch()) {
             timeline.add("group " + group + " begins epoch " + now.epoch() + " at index " + now.index());
-            signals.fire(Trigger.EPOCH_BEGUN, node);
+            history.addBreak();
+ signals.fire(Trigger.EPOCH_BEGUN);
         }
         if (!now.metadata().equals(before.metadata())) {
-            signals.fire(Trigger.TOPOLOGY_CHANGED, node);
+            signals.fire(Trigger.TOPOLOGY_CHANGED);
         }
         before.ownerships().keySet().stream()
                 .filter(database -> !now.ownerships().containsKey(database))
@@ -276,10 +350,11 @@ public final class ReplicaWatch implements Hooks.Observer {
                 timeline.add("group %s at index %d: database %d is %s, with %s"
                         .formatted(group, now.index(), database, ownership.stage(), describe(ownership.next())));
                 moveStepsNanos.add(scheduler.nowNanos());
+ durability.moved();
                 if (ownership.stage() == Stage.LEFT) {
                     lastSource = Optional.of(node);
                 }
-                triggerOf(earlier, ownership).ifPresent(trigger -> signals.fire(trigger, node));
+                triggerOf(earlier, ownership).ifPresent(trigger -> signals.fire(trigger));
                 if (history.isUnbroken() && !deletedDatabases.contains(database)) {
                     checkMove(database, earlier, ownership);
                 }
@@ -339,10 +414,12 @@ public final class ReplicaWatch implements Hooks.Observer {
     /** A failover to a region that has deleted the old copy must find the new one there. */
     private void requireInAllRegions(int database, KeyOwnership source, String target, long generation) {
         for (String region : cluster.regionsOf(target)) {
+            DurabilityWatch.Entry opening = openings.get(new Opening(target, database, generation));
             if (cluster.regionsOf(source.group()).contains(region)
-                    && generations.getOrDefault(new Copy(region, target, database), 0L) < generation) {
+                    && (generations.getOrDefault(new Copy(region, target, database), 0L) < generation
+                            || (opening != null && !durability.isSyncedIn(region, opening)))) {
                 throw Invariant.LAST_COPY.violated(
-                        "group %s deletes keys of database %d, but region %s lacks their copy in %s"
+                        "group %s deletes keys of database %d, but region %s has not synced their copy in %s"
                                 .formatted(source.group(), database, region, target));
             }
         }

@@ -22,7 +22,7 @@ public record Write(
         long returnNanos,
         Outcome outcome,
         String answer) {
-    boolean isAcknowledged() {
+    public boolean isAcknowledged() {
         return outcome == Outcome.OK;
     }
 

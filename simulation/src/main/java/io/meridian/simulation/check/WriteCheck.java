@@ -77,6 +77,32 @@ public final class WriteCheck {
         }
     }
 
+    /** Checks the state after a restore of a backup that was requested, completed and read at these times. */
+    public void requireBackedUp(long requestedNanos, long doneNanos, long readNanos) {
+        List<Write> stored = writes.stream().filter(write -> write.kind() != Clients.QUEUE && write.callNanos() < readNanos).toList();
+ requireNone(Invariant.RESTORES, "came after the backup, and are in it",
+                stored.stream().filter(write -> write.callNanos() > doneNanos && countOf(write) > 0));
+        if (history.cutNanos(database) > doneNanos) {
+            requireNone(
+                    Invariant.RESTORES,
+                    "came before the backup, and are not in it once",
+                    stored.stream()
+                            .filter(write -> write.isAcknowledged() && write.returnNanos() < requestedNanos)
+                            .filter(write -> countOf(write) != 1));
+        }
+    }
+
+    /** Whether a transaction's message has yet to arrive. */
+    public boolean lacksMessageOfTransaction() {
+        return history.transactions().stream()
+                .anyMatch(values -> writes.stream()
+                        .filter(write -> values.contains(write.value()))
+                        .filter(write -> (write.kind() == Clients.QUEUE) == (countOf(write) == 0))
+                        .map(Write::kind)
+                        .collect(Collectors.toSet())
+                        .containsAll(List.of(Clients.QUEUE, Clients.KEYS)));
+    }
+
     /** The acknowledged writes that are missing without a reason. */
     public List<Write> lost(LostWrites kept) {
 
@@ -145,14 +171,13 @@ public final class WriteCheck {
     /** Checks the order of its reads and writes, up to the first failover or restore. */
     public void requireConsistency(List<Operation> finalReads) {
         long cutNanos = history.cutNanos(database);
-        List<Operation> operations = history.recorder().operations().stream()
-                .filter(operation -> operation.key().startsWith(database.label() + "/"))
-                .filter(operation -> operation.callNanos() < cutNanos)
-                .map(operation ->
-                        operation.returnNanos() < cutNanos ? operation : operation.asUnknown("the history ends"))
-                .toList();
+        List<Operation> operations = before(
+                cutNanos,
+                history.recorder().operations().stream()
+                        .filter(operation -> operation.key().startsWith(database.label() + "/")));
         require(SessionGuarantees.check(operations));
         require(Staleness.checkRegion(operations));
+        require(Staleness.checkBounded(operations));
         require(Linearizability.check(operations, SEARCH));
         if (cutNanos == Long.MAX_VALUE) {
             require(ExactlyOnce.check(operations, finalReads));
@@ -160,7 +185,16 @@ public final class WriteCheck {
         }
     }
 
-    private static void require(Verdict verdict) {
+    /** A history as it was at this time. */
+    public static List<Operation> before(long cutNanos, Stream<Operation> operations) {
+        return operations
+                .filter(operation -> operation.callNanos() < cutNanos)
+                .map(operation ->
+                        operation.returnNanos() < cutNanos ? operation : operation.asUnknown("the history ends"))
+                .toList();
+    }
+
+    public static void require(Verdict verdict) {
         switch (verdict) {
             case Verdict.Holds _ -> {}
             case Verdict.Broken(String explanation) -> throw Invariant.CONSISTENCY.violated(explanation);
@@ -169,7 +203,7 @@ public final class WriteCheck {
         }
     }
 
-    /** The topic has one producer, which waits for each answer. */
+    
     private void requireTopicOrder() {
         List<Write> sent = writes.stream()
                 .filter(write -> write.kind() == Clients.TOPICS && write.isAcknowledged())
@@ -178,6 +212,7 @@ public final class WriteCheck {
                 Invariant.CONSISTENCY,
                 "precede an earlier record in their topic",
                 IntStream.range(1, sent.size())
+                        .filter(i -> sent.get(i - 1).returnNanos() < sent.get(i).callNanos())
                         .filter(i -> found.indexOf(sent.get(i).value())
                                 < found.indexOf(sent.get(i - 1).value()))
                         .mapToObj(sent::get));

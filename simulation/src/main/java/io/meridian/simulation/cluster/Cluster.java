@@ -12,8 +12,10 @@ import io.meridian.simulation.disk.BackupTarget;
 import io.meridian.simulation.disk.Disks;
 import io.meridian.simulation.network.Host;
 import io.meridian.simulation.network.Network;
+import io.meridian.simulation.plan.Action;
 import io.meridian.simulation.plan.Plan;
 import io.meridian.simulation.plan.Shape;
+import io.meridian.simulation.plan.Tuning;
 import io.meridian.simulation.runtime.Scheduler;
 import io.meridian.store.Replica;
 import java.time.Duration;
@@ -40,6 +42,7 @@ public final class Cluster {
     private final Disks disks;
     private final Timeline timeline;
     private final Shape shape;
+    private final Tuning tuning;
     private final Configuration configuration;
     private final Host harnessHost;
 
@@ -63,12 +66,16 @@ public final class Cluster {
         this.disks = disks;
         this.timeline = timeline;
         this.shape = plan.shape();
+        this.tuning = plan.tuning();
         this.configuration = new Configuration(plan, disks.backupTarget().folder());
         this.harnessHost = network.addHost(scheduler.harness().name(), "");
         for (int i = 0; i < shape.nodes().size(); i++) {
             for (int n = 0; n < shape.nodes().get(i); n++) {
                 initial.add(addMachine(shape.regions().get(i)));
             }
+        }
+        if (plan.has(Action.UPGRADE)) {
+            initial.forEach(configuration::cap);
         }
     }
 
@@ -82,6 +89,19 @@ public final class Cluster {
 
     public BackupTarget backupTarget() {
         return disks.backupTarget();
+    }
+
+    public Configuration configuration() {
+        return configuration;
+    }
+
+    public Tuning tuning() {
+        return tuning;
+    }
+
+    /** Whether the operator acts at once, and does not wait for results. Even then no warning is overridden. */
+    public boolean isOperatorHasty() {
+        return tuning.isRarely("hasty operator", 2);
     }
 
     public Timeline timeline() {
@@ -113,7 +133,7 @@ public final class Cluster {
         ofUnmounted = file;
     }
 
-    private NodeConfig configurationOf(Machine machine) {
+    public NodeConfig configurationOf(Machine machine) {
         if (machine.disk().isUnmounted() && !isNew) {
             boolean isAlone = ofUnmounted == Outdated.ONLY_ITSELF
                     && machine.region().equals(regions().getFirst());
@@ -287,11 +307,11 @@ public final class Cluster {
                         .map(found -> known.layoutOf(found).main()));
     }
 
-    /** The fixed name of the managed database with this UUID, as far as a running node knows. */
-    public Optional<String> nameOf(String uuid) {
+    /** The managed database with this UUID, as far as a running node knows. */
+    public Optional<io.meridian.metadata.Database> find(String uuid) {
         return serving().stream()
                 .flatMap(machine -> machine.node().orElseThrow().serving().router().catalog().findByUuid(uuid).stream())
-                .map(io.meridian.metadata.Database::name)
+                
                 .findFirst();
     }
 

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.simulation.cluster;
 
+import io.meridian.simulation.plan.Step;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A database as its owner and its clients know it. */
 public final class Database {
@@ -13,6 +15,9 @@ public final class Database {
 
     /** The list of the requests that are retried with an idempotency key. */
     public static final String RETRIED = "requests";
+
+    /** The list of the values that have been written to a key of every type. */
+    public static final String TYPED = "typed";
 
     public static final String TOPIC = "events";
 
@@ -27,11 +32,16 @@ public final class Database {
         this.name = label;
     }
 
-    /** The databases that a {@link Step} can name. Only the first exists initially. */
+    /** The databases that a {@link Step} can name. Only the first exists initially. Clients may add others. */
     public static List<Database> all() {
         Database configured = new Database(Configuration.DATABASE);
         configured.token = Configuration.DATABASE_TOKEN;
-        return List.of(configured, new Database("blog"), new Database("chat"));
+        return new CopyOnWriteArrayList<>(List.of(configured, new Database("blog"), new Database("chat")));
+    }
+
+    /** A managed database that has yet to be created. No label may begin with another. */
+    public static Database labelled(String label) {
+        return new Database(label);
     }
 
     public String label() {

@@ -27,7 +27,7 @@ public final class Machine {
     public static final int REST_PORT = 8080;
     public static final int CONSOLE_PORT = 8000;
     public static final int ADMIN_PORT = 9400;
-    static final int PEER_PORT = 7400;
+    public static final int PEER_PORT = 7400;
 
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(30);
     private static final long RESTART_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -44,7 +44,7 @@ public final class Machine {
     private BooleanSupplier mayRefuseDamage = () -> false;
     private boolean isEnabled;
     private int holds;
-    private int failedSyncsAtStart;
+    private int failuresAtStart;
     private Duration clockAhead = Duration.ZERO;
 
     Machine(Scheduler scheduler, Timeline timeline, Host host, Disk disk, Function<Machine, NodeConfig> configuration) {
@@ -101,9 +101,9 @@ public final class Machine {
         return holds > 0;
     }
 
-    /** Whether a sync has failed since its node started, which may have stopped parts of that. */
+    /** Whether a sync or a write has failed since its node started, which may have stopped parts of that. */
     public boolean hasDiskErrors() {
-        return disk.failedSyncs() > failedSyncsAtStart;
+        return disk.failures() > failuresAtStart;
     }
 
     public void loseDisk() {
@@ -178,7 +178,7 @@ public final class Machine {
     private SimulatedProcess newProcess() {
         SimulatedProcess created = scheduler.newProcess(name());
         created.setClockAhead(clockAhead);
-        failedSyncsAtStart = disk.failedSyncs();
+        failuresAtStart = disk.failures();
         process = created;
         return created;
     }

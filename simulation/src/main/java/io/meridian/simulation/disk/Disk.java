@@ -8,14 +8,18 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -25,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * One machine's disk, which is a real folder.
  *
  * <p>A power loss undoes bytes that were not synced. Creations, renames, deletions and truncations are durable at once,
- * so a missing sync of a directory goes unnoticed.
+ * but {@link SyncRules} requires the syncs of their directories.
  */
 public final class Disk {
     private static final long SYNC_NANOS_MIN = 100_000;
@@ -33,23 +37,86 @@ public final class Disk {
 
     private final Scheduler scheduler;
     private final Path folder;
-    private final boolean mayLosePower;
+    private final SyncRules rules;
     // By file key, in the order of opening, because the keys differ from run to run.
     private final Map<Object, UnsyncedWrites> files = new LinkedHashMap<>();
     // By file key. They stay open, so that no new file gets the same key.
     private final Map<Object, FileChannel> unreadable = new LinkedHashMap<>();
+    // By group: all that its replica has ever synced to its log, oldest first.
+    private final Map<String, List<String>> logs = new HashMap<>();
+
+    private long freeBytes = Long.MAX_VALUE;
     private long slowSyncNanos;
     private boolean failsSyncs;
-    private int failedSyncs;
+    private int failures;
 
-    Disk(Scheduler scheduler, Path folder, boolean mayLosePower) {
+    Disk(Scheduler scheduler, Path folder, Consumer<String> onViolation) {
         this.scheduler = scheduler;
         this.folder = folder;
-        this.mayLosePower = mayLosePower;
+        this.rules = new SyncRules(scheduler, this::writesOf, onViolation);
     }
 
     public Path folder() {
         return folder;
+    }
+
+    /** The group of a replica's directory. */
+    public static String groupOf(Path replica) {
+        return replica.getFileName().toString().replaceAll("^g-|_0040.*", "").replace("_002f", "/");
+    }
+
+    SyncRules rules() {
+        return rules;
+    }
+
+    private Optional<UnsyncedWrites> writesOf(Path file) {
+        try {
+            return Optional.ofNullable(files.get(Files.readAttributes(file, BasicFileAttributes.class).fileKey()));
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+    }
+
+    /** Whether a group's replica has ever synced the entry that begins with this text, or a snapshot that covers it. */
+    public boolean hasSynced(String group, long index, String start) {
+        return rules.snapshotIndex(group) >= index
+                || logs.getOrDefault(group, List.of()).reversed().stream().anyMatch(part -> part.contains(start));
+    }
+
+    public void requireRenamesSynced() {
+        rules.requireRenamesSynced();
+    }
+
+    /** Has another program take all space but this much. Only the node's writes change it afterwards. */
+    public void setFreeBytes(long bytes) {
+        freeBytes = bytes;
+    }
+
+    long freeBytes() {
+        return freeBytes;
+    }
+
+    /** Records a write, or fails it for lack of space. */
+    void write(UnsyncedWrites file, long position, long length) throws IOException {
+        if (freeBytes < length) {
+            failures++;
+            throw new IOException("No space left on device");
+        }
+        freeBytes -= file.add(position, length, scheduler.nowNanos());
+    }
+
+    /** Stops tracking a file whose last link is about to be deleted. */
+    void release(Path file) throws IOException {
+        Map<String, Object> attributes;
+        try {
+            attributes = Files.readAttributes(file, "unix:nlink,fileKey");
+        } catch (NoSuchFileException _) {
+            return;
+        }
+        UnsyncedWrites writes = Integer.valueOf(1).equals(attributes.get("nlink")) ? files.remove(attributes.get("fileKey")) : null;
+        if (writes != null) {
+            writes.close();
+        }
     }
 
     /** Adds this time to each sync. */
@@ -61,9 +128,9 @@ public final class Disk {
         failsSyncs = whether;
     }
 
-    /** How many syncs have failed so far. */
-    public int failedSyncs() {
-        return failedSyncs;
+    /** How many syncs and writes have failed so far. */
+    public int failures() {
+        return failures;
     }
 
     /** Undoes some unsynced writes. The machine's process must have been killed. */
@@ -146,12 +213,19 @@ public final class Disk {
         });
     }
 
+    /** The sizes of the files whose paths within the disk match. */
+    public Map<Path, Long> sizes(Pattern paths) {
+        Map<Path, Long> sizes = new TreeMap<>();
+        var _ = change(paths, file -> sizes.put(folder.relativize(file), Files.size(file)));
+        return sizes;
+    }
+
     private interface FileChange {
         void of(Path file) throws IOException;
     }
 
     private List<Path> change(Pattern paths, FileChange change) {
-        try (Stream<Path> all = Files.walk(folder)) {
+        try (Stream<Path> all = Files.exists(folder) ? Files.walk(folder) : Stream.empty()) {
             List<Path> matching = all.map(folder::relativize)
                     .filter(path -> paths.matcher(path.toString()).matches())
                     .toList();
@@ -215,7 +289,7 @@ public final class Disk {
     @Nullable
     UnsyncedWrites track(Path file, BasicFileAttributes attributes, boolean isWritable) throws IOException {
         UnsyncedWrites known = files.get(attributes.fileKey());
-        if (known == null && isWritable && mayLosePower) {
+        if (known == null && isWritable) {
             known = new UnsyncedWrites(file);
             files.put(attributes.fileKey(), known);
         }
@@ -226,15 +300,23 @@ public final class Disk {
         return known;
     }
 
-    void sync(@Nullable UnsyncedWrites file) throws IOException {
+    void sync(Path path, @Nullable UnsyncedWrites file) throws IOException {
+        long beganNanos = scheduler.nowNanos();
         long count = file == null ? 0 : file.count();
         scheduler.delay(scheduler.random().nextLong(SYNC_NANOS_MIN, SYNC_NANOS_MAX) + slowSyncNanos);
         if (failsSyncs) {
-            failedSyncs++;
+            failures++;
+            rules.excuse();
             throw new SyncFailedException("Input/output error");
         }
-        if (file != null) {
-            file.syncUpTo(count);
+        if (file == null) {
+            rules.synced(path, beganNanos);
+            return;
         }
+        if (path.toString().contains(".entries") && file.isOpen()) {
+            logs.computeIfAbsent(groupOf(path.getParent().getParent()), _ -> new ArrayList<>())
+                    .add(file.textUpTo(count));
+        }
+        file.syncUpTo(count);
     }
 }

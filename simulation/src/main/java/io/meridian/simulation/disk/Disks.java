@@ -3,7 +3,6 @@ package io.meridian.simulation.disk;
 
 import io.meridian.simulation.hooks.FileHandler;
 import io.meridian.simulation.hooks.Hooks;
-import io.meridian.simulation.plan.Trigger;
 import io.meridian.simulation.runtime.Scheduler;
 import io.meridian.simulation.runtime.SimulatedProcess;
 import io.meridian.simulation.runtime.ThreadHooks;
@@ -19,7 +18,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,21 +25,35 @@ import org.jspecify.annotations.Nullable;
 public final class Disks implements FileHandler, AutoCloseable {
     private final Scheduler scheduler;
     private final Path root;
-    private final boolean mayLosePower;
     private final BackupTarget backupTarget;
-    private final BiConsumer<Trigger, String> triggers;
+    private final Disk backupDisk;
+    private final Listener listener;
     private final Map<String, Disk> disks = new LinkedHashMap<>();
     // By file key: when the file was last opened for writing.
     private final Map<Object, FileTime> modified = new HashMap<>();
     private boolean isTracking;
 
+    /** Hears of the nodes' files, on their threads. */
+    public interface Listener {
+        /** A node is about to take a durable step, or has taken one. It may be crashed meanwhile. */
+        void reach(String failpoint);
+
+        void backupOpened();
+
+        void beforeDeletion(Path file);
+
+        void violated(String evidence);
+    }
+
     private final class OpenFile implements Opened, SimulatedProcess.Resource {
+        private final Path path;
         private final FileDescriptor descriptor;
         private final Closeable owner;
         private final @Nullable Disk disk;
         private final @Nullable UnsyncedWrites unsynced;
 
-        OpenFile(FileDescriptor descriptor, Closeable owner, @Nullable Disk disk, @Nullable UnsyncedWrites unsynced) {
+        OpenFile(Path path, FileDescriptor descriptor, Closeable owner, @Nullable Disk disk, @Nullable UnsyncedWrites unsynced) {
+            this.path = path;
             this.descriptor = descriptor;
             this.owner = owner;
             this.disk = disk;
@@ -51,8 +63,8 @@ public final class Disks implements FileHandler, AutoCloseable {
         @Override
         public void beforeWrite(long position, long length) throws IOException {
             scheduler.delay(0);
-            if (unsynced != null && descriptor.valid()) {
-                unsynced.add(position, length);
+            if (disk != null && unsynced != null && unsynced.isOpen() && descriptor.valid()) {
+                disk.write(unsynced, position, length);
             }
         }
 
@@ -67,7 +79,9 @@ public final class Disks implements FileHandler, AutoCloseable {
         @Override
         public void sync() throws IOException {
             if (disk != null) {
-                disk.sync(unsynced);
+                reach("sync", path);
+                disk.sync(path, unsynced);
+                reach("synced", path);
             }
         }
 
@@ -86,14 +100,12 @@ public final class Disks implements FileHandler, AutoCloseable {
         }
     }
 
-    /** @param mayLosePower whether to keep undo logs */
-    public Disks(Scheduler scheduler, Path root, boolean mayLosePower, BiConsumer<Trigger, String> triggers)
-            throws IOException {
-        this.triggers = triggers;
+    public Disks(Scheduler scheduler, Path root, Listener listener) throws IOException {
+        this.listener = listener;
         this.backupTarget = new BackupTarget(Files.createDirectories(root.resolve("backups")));
         this.scheduler = scheduler;
         this.root = Files.createDirectories(root);
-        this.mayLosePower = mayLosePower;
+        this.backupDisk = new Disk(scheduler, backupTarget.folder(), evidence -> listener.violated("a backup " + evidence));
     }
 
     public BackupTarget backupTarget() {
@@ -102,7 +114,7 @@ public final class Disks implements FileHandler, AutoCloseable {
 
     /** Adds the disk of all processes with this name. */
     public Disk add(String machine) {
-        Disk disk = new Disk(scheduler, root.resolve(machine), mayLosePower);
+        Disk disk = new Disk(scheduler, root.resolve(machine), evidence -> listener.violated(machine + " " + evidence));
         disks.put(machine, disk);
         return disk;
     }
@@ -115,20 +127,19 @@ public final class Disks implements FileHandler, AutoCloseable {
         if (isTracking || process.equals(scheduler.harness()) || !path.startsWith(root.toString())) {
             return null;
         }
-        Path file = Path.of(path);
+        Path file = Path.of(path).normalize();
         BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-        if (isWritable) {
-            modified.put(attributes.fileKey(), FileTime.from(Hooks.currentInstant()));
+        Disk disk = diskOf(file);
+        if (isWritable && modified.put(attributes.fileKey(), FileTime.from(Hooks.currentInstant())) == null && disk != null) {
+            disk.rules().created(file);
         }
-        Disk disk = disks.get(process.name());
         OpenFile open;
-        if (disk == null || !file.startsWith(disk.folder())) {
-            open = new OpenFile(descriptor, owner, null, null);
+        if (disk == null) {
+ open = new OpenFile(file, descriptor, owner, null, null);
         } else {
             isTracking = true;
             try {
-                open = new OpenFile(
-                        descriptor, owner, disk, syncsEachWrite ? null : disk.track(file, attributes, isWritable));
+                open = new OpenFile(file, descriptor, owner, disk, syncsEachWrite ? null : disk.track(file, attributes, isWritable));
             } finally {
                 isTracking = false;
             }
@@ -140,7 +151,7 @@ public final class Disks implements FileHandler, AutoCloseable {
         if (file.startsWith(backupTarget.folder())) {
             backupTarget.requireAvailable();
             if (backupTarget.isOfDatabase(file)) {
-                triggers.accept(Trigger.BACKUP_OPENED, process.name());
+                listener.backupOpened();
                 // Lets the step begin before the node opens the next file.
                 scheduler.delay(TimeUnit.MILLISECONDS.toNanos(1));
             }
@@ -148,12 +159,71 @@ public final class Disks implements FileHandler, AutoCloseable {
         return open;
     }
 
-    @Override
-    public void beforeChange() {
-        if (!scheduler.currentProcess().equals(scheduler.harness())) {
-            triggers.accept(Trigger.FILE_CHANGING, scheduler.currentProcess().name());
-            scheduler.delay(0);
+    /** Null unless a node is using its own disk or the backup target. */
+    private @Nullable Disk diskOf(Path path) {
+        Disk own = disks.get(scheduler.currentProcess().name());
+        if (own == null || isTracking) {
+            return null;
         }
+        if (path.startsWith(backupTarget.folder())) {
+            return backupDisk;
+        }
+        return path.startsWith(own.folder()) ? own : null;
+    }
+
+    private void reach(String step, Path path) {
+        listener.reach(step + " " + path);
+    }
+
+    private interface Change {
+        void check(Disk disk) throws IOException;
+    }
+
+    /** Lets other threads run, and then checks the change, which follows without another switch. */
+    private void before(String step, Path path, Change change) {
+        Disk disk = diskOf(path);
+        if (disk != null) {
+            reach(step, path);
+            scheduler.delay(0);
+            isTracking = true;
+            try {
+                change.check(disk);
+            } catch (IOException failed) {
+                scheduler.fail(failed);
+            } finally {
+                isTracking = false;
+            }
+        }
+    }
+
+    @Override
+    public void beforeCreation(Path path) {
+        if (!Files.exists(path)) {
+            before("create", path, disk -> disk.rules().created(path));
+        }
+    }
+
+    @Override
+    public void beforeRename(Path from, Path to) {
+        before("rename", to, disk -> {
+            disk.rules().beforeRename(from, to);
+            disk.release(to);
+        });
+    }
+
+    @Override
+    public void beforeDeletion(Path path) {
+        before("delete", path, disk -> {
+            listener.beforeDeletion(path);
+            disk.rules().beforeDeletion(path);
+            disk.release(path);
+        });
+    }
+
+    @Override
+    public long freeBytes() {
+        Disk disk = disks.get(scheduler.currentProcess().name());
+        return disk == null ? Long.MAX_VALUE : disk.freeBytes();
     }
 
     @Override
@@ -177,6 +247,7 @@ public final class Disks implements FileHandler, AutoCloseable {
     @Override
     public void close() throws IOException {
         disks.values().forEach(Disk::wipe);
+        backupDisk.wipe();
         delete(root);
     }
 }

@@ -5,6 +5,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,22 +18,49 @@ final class UnsyncedWrites implements Closeable {
     private final RandomAccessFile file;
     private final List<Write> writes = new ArrayList<>();
     private long synced;
+    private boolean isOpen = true;
 
     /** @param overwritten shorter than the write if that extends the file */
-    private record Write(long position, long length, ByteBuffer overwritten, long oldSize) {}
+    private record Write(long position, long length, ByteBuffer overwritten, long oldSize, long nanos, Thread thread) {}
 
     UnsyncedWrites(Path path) throws IOException {
         this.file = new RandomAccessFile(path.toFile(), "rw");
     }
 
-    /** A negative position stands for the end of the file. */
-    void add(long position, long length) throws IOException {
+    /** Returns by how much the write extends the file. A negative position stands for the end of the file. */
+    long add(long position, long length, long nanos) throws IOException {
         long size = file.length();
         long start = position < 0 ? size : position;
         byte[] overwritten = new byte[(int) Math.clamp(size - start, 0, length)];
+        if (overwritten.length > 0) {
+ file.seek(start);
+ file.readFully(overwritten);
+}
+        writes.add(new Write(start, length, ByteBuffer.wrap(overwritten), size, nanos, Thread.currentThread()));
+        return Math.max(0, start + length - size);
+    }
+
+    /** Whether a thread whose name begins like this has made an unsynced write before this time. */
+ boolean hasWrite(String threads, long beforeNanos) {
+ return writes.stream().anyMatch(write -> write.nanos() < beforeNanos && write.thread().getName().startsWith(threads));
+}
+
+    /** The present content of the range that the first writes cover, as far as they are not synced, in ISO 8859-1. */
+    String textUpTo(long count) throws IOException {
+        List<Write> first = writes.subList(0, (int) Math.max(0, count - synced));
+        long start = first.stream().mapToLong(Write::position).min().orElse(0);
+        long end = first.stream()
+                .mapToLong(write -> write.position() + write.length())
+                .max()
+                .orElse(0);
+        byte[] bytes = new byte[(int) (end - start)];
         file.seek(start);
-        file.readFully(overwritten);
-        writes.add(new Write(start, length, ByteBuffer.wrap(overwritten), size));
+        file.read(bytes);
+        int length = bytes.length;
+        while (length > 0 && bytes[length - 1] == 0) {
+            length--;
+        }
+        return new String(bytes, 0, length, StandardCharsets.ISO_8859_1);
     }
 
     /** The number of writes so far, synced or not. */
@@ -67,8 +95,13 @@ final class UnsyncedWrites implements Closeable {
         file.setLength(from > write.position() ? Math.max(write.oldSize(), from) : write.oldSize());
     }
 
+    boolean isOpen() {
+        return isOpen;
+    }
+
     @Override
     public void close() throws IOException {
+        isOpen = false;
         file.close();
     }
 }

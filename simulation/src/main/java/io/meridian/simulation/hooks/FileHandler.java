@@ -26,8 +26,15 @@ public interface FileHandler {
     Opened opened(String path, FileDescriptor descriptor, Closeable owner, boolean isWritable, boolean syncsEachWrite)
             throws IOException;
 
-    /** Announces that a file or directory is about to be created, renamed, linked or deleted. */
-    void beforeChange();
+    /** Announces a new directory, link or copy. */
+    void beforeCreation(Path path);
+
+    void beforeRename(Path from, Path to);
+
+    void beforeDeletion(Path path);
+
+    /** The space that is left on the calling process's disk. */
+    long freeBytes();
 
     FileTime lastModified(Path file) throws IOException;
 }

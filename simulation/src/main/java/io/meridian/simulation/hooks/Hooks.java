@@ -29,7 +29,9 @@ import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +57,7 @@ public final class Hooks {
     /**
      * One scenario's side of all hooks.
      *
+     * @param thresholds gives the value of a {@code Threshold} of the product
      * @param identityProvider answers the requests of the OpenID Connect library, whose classes the JDK cannot see
      */
     public record Handlers(
@@ -63,6 +66,8 @@ public final class Hooks {
             SelectorProvider sockets,
             Supplier<Socket> blockingSockets,
             Observer observer,
+            Consumer<AssertionError> assertions,
+            ToIntFunction<Object> thresholds,
             UnaryOperator<Object> identityProvider) {}
 
     private Hooks() {}
@@ -231,6 +236,15 @@ public final class Hooks {
         handlers().observer().returned(probe, target, arguments);
     }
 
+    /** Reports an assertion before it is thrown, because the product might catch it. */
+    public static void assertionFails(AssertionError error) {
+        handlers().assertions().accept(error);
+    }
+
+    public static int threshold(Object threshold) {
+        return handlers().thresholds().applyAsInt(threshold);
+    }
+
     public static SelectorProvider selectorProvider() {
         return handlers().sockets();
     }
@@ -294,9 +308,23 @@ public final class Hooks {
         return () -> {};
     }
 
-    public static void beforeChange() {
+    // These take a Path or a File.
+
+    public static void beforeCreation(Object path) {
         if (isSimulated()) {
-            handlers().files().beforeChange();
+            handlers().files().beforeCreation(Path.of(path.toString()));
+        }
+    }
+
+    public static void beforeRename(Object from, Object to) {
+        if (isSimulated()) {
+            handlers().files().beforeRename(Path.of(from.toString()), Path.of(to.toString()));
+        }
+    }
+
+    public static void beforeDeletion(Object path) {
+        if (isSimulated()) {
+            handlers().files().beforeDeletion(Path.of(path.toString()));
         }
     }
 
@@ -306,6 +334,10 @@ public final class Hooks {
 
     public static long diskBytes(FileStore store) {
         return DISK_BYTES;
+    }
+
+    public static long freeBytes(FileStore store) {
+        return Math.min(DISK_BYTES, handlers().files().freeBytes());
     }
 
     /** Makes a listing independent of the file system. */

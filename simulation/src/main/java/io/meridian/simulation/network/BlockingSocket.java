@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** A connection for the harness's own clients and servers. Its calls wait until a deadline. */
 public final class BlockingSocket implements AutoCloseable {
@@ -19,6 +20,7 @@ public final class BlockingSocket implements AutoCloseable {
     private final Endpoint endpoint;
     private final ByteBuffer input = ByteBuffer.allocate(4_096).flip();
     private long deadlineNanos;
+    private @Nullable Thread waiting;
 
     public BlockingSocket(Scheduler scheduler, Endpoint endpoint, Duration timeout) {
         this.scheduler = scheduler;
@@ -44,13 +46,14 @@ public final class BlockingSocket implements AutoCloseable {
     }
 
     private boolean await(BooleanSupplier isReady) {
-        Thread waiting = Thread.currentThread();
+        waiting = Thread.currentThread();
         endpoint.onChange(() -> LockSupport.unpark(waiting));
-        while (!isReady.getAsBoolean() && scheduler.nowNanos() < deadlineNanos) {
+        while (endpoint.isOpen() && !isReady.getAsBoolean() && scheduler.nowNanos() < deadlineNanos) {
             LockSupport.parkNanos(deadlineNanos - scheduler.nowNanos());
         }
         endpoint.onChange(() -> {});
-        return isReady.getAsBoolean();
+        waiting = null;
+        return endpoint.isOpen() && isReady.getAsBoolean();
     }
 
     /** Writes ISO 8859-1. */
@@ -76,6 +79,18 @@ public final class BlockingSocket implements AutoCloseable {
             }
         }
         return input.get();
+    }
+
+    /** Reads at least one byte, and returns how many. */
+    int read(byte[] bytes, int offset, int length) throws IOException {
+        bytes[offset] = next();
+        int more = Math.min(length - 1, input.remaining());
+        input.get(bytes, offset + 1, more);
+        return 1 + more;
+    }
+
+    boolean isOpen() {
+        return endpoint.isOpen();
     }
 
     /** Reads up to the next CRLF, and returns the line without it. */
@@ -104,6 +119,7 @@ public final class BlockingSocket implements AutoCloseable {
     public void close() {
         if (endpoint.isOpen()) {
             endpoint.release();
+            LockSupport.unpark(waiting);
         }
     }
 }

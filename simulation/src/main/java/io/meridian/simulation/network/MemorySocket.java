@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** As much of a {@link Socket} as the product's Redis client needs, on the simulated network. */
+/** As much of a {@link Socket} as the product's Redis client and Jedis need, on the simulated network. */
 public final class MemorySocket extends Socket {
     private final Network network;
     private @Nullable BlockingSocket connection;
@@ -35,6 +35,26 @@ public final class MemorySocket extends Socket {
         timeout = Duration.ofMillis(millis);
     }
 
+    @Override
+    public int getSoTimeout() {
+        return (int) timeout.toMillis();
+    }
+
+    @Override
+    public boolean isBound() {
+        return connection != null;
+    }
+
+    @Override
+    public boolean isConnected() {
+        return connection != null;
+    }
+
+    @Override
+    public boolean isClosed() {
+        return connection != null && !connection.isOpen();
+    }
+
     private BlockingSocket timed() {
         Objects.requireNonNull(connection).setTimeout(timeout);
         return connection;
@@ -50,8 +70,7 @@ public final class MemorySocket extends Socket {
 
             @Override
             public int read(byte[] bytes, int offset, int length) throws IOException {
-                bytes[offset] = timed().next();
-                return 1;
+                return timed().read(bytes, offset, length);
             }
         };
     }

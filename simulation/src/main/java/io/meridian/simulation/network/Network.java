@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SplittableRandom;
 
 /** The hosts, their listening ports, and the state of the links between them. */
 public final class Network {
@@ -25,7 +26,16 @@ public final class Network {
     private final Map<InetSocketAddress, Listener> listeners = new HashMap<>();
     private final List<LinkFault> faults = new ArrayList<>();
     private final List<Runnable> heldBack = new ArrayList<>();
+    private final Map<LinkFault, Healing> healing = new HashMap<>();
     private int connections;
+
+    /** When each link or connection of a fault that has ended comes back. */
+    private record Healing(long sinceNanos, long nanos, boolean isByConnection, long salt) {
+        long endNanos(Host from, Host to, int connection) {
+            long part = isByConnection ? connection : from.name().hashCode() * (long) to.name().hashCode();
+            return sinceNanos + new SplittableRandom(salt + part).nextLong(nanos);
+        }
+    }
 
     /** @param roundTrip between two regions */
     public Network(Scheduler scheduler, Duration roundTrip) {
@@ -44,8 +54,20 @@ public final class Network {
         faults.add(fault);
     }
 
+    /** Ends a fault for one link or connection after another, within this time. */
+    public void heal(LinkFault fault, Duration time, boolean isByConnection) {
+        healing.put(fault, new Healing(scheduler.nowNanos(), time.toNanos(), isByConnection, scheduler.random().nextLong()));
+        retransmit();
+        var _ = scheduler.after(time.toNanos(), () -> remove(fault));
+    }
+
     public void remove(LinkFault fault) {
         faults.remove(fault);
+        healing.remove(fault);
+        retransmit();
+    }
+
+    private void retransmit() {
         List<Runnable> retransmitted = List.copyOf(heldBack);
         heldBack.clear();
         retransmitted.forEach(packet -> {
@@ -103,8 +125,16 @@ public final class Network {
     boolean holdsBack(Host from, Host to, int connection, Runnable retry) {
         for (LinkFault fault : faults) {
             if (fault.delay().equals(LinkFault.CUT) && affects(fault, from, to, connection)) {
-                heldBack.add(retry);
-                return true;
+                Healing ending = healing.get(fault);
+                if (ending == null) {
+                    heldBack.add(retry);
+                    return true;
+                }
+                long leftNanos = ending.endNanos(from, to, connection) - scheduler.nowNanos();
+                if (leftNanos > 0) {
+                    var _ = scheduler.after(leftNanos, retry);
+                    return true;
+                }
             }
         }
         return false;

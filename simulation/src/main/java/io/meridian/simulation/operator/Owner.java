@@ -34,6 +34,9 @@ public final class Owner {
     private final List<Database> databases;
     private final Map<String, Promise> creations = new LinkedHashMap<>();
     private final Map<String, Promise> deletions = new LinkedHashMap<>();
+    private final List<String> deleting = new ArrayList<>();
+    // By the number of cluster restores and the id: the UUID of the database that got it.
+    private final Map<List<Integer>, String> ids = new HashMap<>();
     // By the arguments of AUTH.
     private final Map<String, Promise> revokedLogins = new LinkedHashMap<>();
 
@@ -87,9 +90,9 @@ public final class Owner {
         int restores = history.clusterRestores();
         String old = database.token();
         Http.Response response = send(node, "POST", "reset-password/" + database.uuid(), Map.of());
-        promise(revokedLogins, old, response.outcome(), restores);
-        if (response.outcome() == Outcome.OK) {
-            found(database, response.json());
+        revoke(old, response.outcome(), restores);
+ if (response.outcome() == Outcome.OK) {
+ found(database, response.json());
         }
         return response;
     }
@@ -97,9 +100,11 @@ public final class Owner {
     public Http.Response delete(Machine node, Database database) {
         int restores = history.clusterRestores();
         String old = database.token();
+        deleting.add(database.label());
         Http.Response response = send(node, "DELETE", "database/" + database.uuid(), Map.of());
+        deleting.remove(database.label());
         promise(deletions, database.label(), response.outcome(), restores);
-        promise(revokedLogins, old, response.outcome(), restores);
+        revoke(old, response.outcome(), restores);
         if (response.outcome() == Outcome.OK) {
             database.gone();
         }
@@ -116,8 +121,20 @@ public final class Owner {
     public Outcome deleteUser(Machine node, Database database) {
         int restores = history.clusterRestores();
         Outcome outcome = call(node, database, "ACL DELUSER guest");
-        promise(revokedLogins, database.name() + "/guest " + PASSWORD, outcome, restores);
+        revoke(guestOf(database), outcome, restores);
         return outcome;
+    }
+
+    /** The arguments of AUTH for the user that {@link #addUser} adds. */
+    public static String guestOf(Database database) {
+        return database.name() + "/guest " + PASSWORD;
+    }
+
+    private void revoke(String login, Outcome outcome, int restores) {
+        promise(revokedLogins, login, outcome, restores);
+        if (outcome == Outcome.OK) {
+            history.revoke(login);
+        }
     }
 
     private Outcome call(Machine node, Database database, String command) {
@@ -151,13 +168,19 @@ public final class Owner {
 
     /** Whether a deletion may have removed its data, even if something has brought the database back. */
     public boolean mayHaveDeleted(Database database) {
-        return outcomeOf(deletions, database.label()).orElse(Outcome.FAIL) != Outcome.FAIL;
+        return deleting.contains(database.label()) || outcomeOf(deletions, database.label()).orElse(Outcome.FAIL) != Outcome.FAIL;
     }
 
     private void found(Database database, JsonNode record) {
         String uuid = record.path("database_id").asText();
+        var known = cluster.find(uuid);
+        String first = known.map(found -> ids.putIfAbsent(List.of(history.clusterRestores(), found.id()), uuid))
+                .orElse(uuid);
+        if (!first.equals(uuid) && !history.mayLoseConfirmed()) {
+            throw Invariant.REVOCATIONS.violated(database + " has the id of the database " + first);
+        }
         database.found(
-                cluster.nameOf(uuid).orElse(database.name()),
+                known.map(found -> found.name()).orElse(database.name()),
                 uuid,
                 record.path("rest_token").asText());
     }

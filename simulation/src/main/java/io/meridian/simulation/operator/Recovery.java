@@ -30,7 +30,7 @@ public final class Recovery {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(15);
-    private static final int VERIFICATIONS_MAX = 4;
+    private static final int VERIFICATIONS_MAX = 8;
     private static final Pattern REPLACE_NODE = Pattern.compile("admin replace-node ([a-z]+-\\d+)");
 
     private static final Pattern REMOVE_GROUP = Pattern.compile("admin remove-group (\\S+) --supersede");
@@ -328,6 +328,7 @@ public final class Recovery {
         for (int attempt = 1;
                 attempt < VERIFICATIONS_MAX && reply.response().status() == 424 && broken().isEmpty();
                 attempt++) {
+            scheduler.sleep(700);
             reply = admin.run(cluster.anyServing(), "verify", TIMEOUT);
         }
         if (reply.response().status() == 422) {

@@ -1,20 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.simulation.patch;
 
+import java.lang.classfile.AccessFlags;
 import java.lang.classfile.ClassBuilder;
 import java.lang.classfile.ClassElement;
 import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassHierarchyResolver;
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.CodeElement;
+import java.lang.classfile.CodeModel;
 import java.lang.classfile.CodeTransform;
 import java.lang.classfile.Label;
 import java.lang.classfile.MethodModel;
-import java.lang.classfile.MethodTransform;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.classfile.instruction.ReturnInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
+import java.lang.reflect.AccessFlag;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -26,6 +29,10 @@ final class Bytecode {
     /** Stack maps would need the class hierarchy, so the classes have none, and are loaded without verification. */
     static final ClassFile CLASS_FILES = ClassFile.of(ClassFile.StackMapsOption.DROP_STACK_MAPS);
 
+    /** The JVM always verifies a class that is redefined. */
+    static final ClassFile VERIFIABLE_FILES = ClassFile.of(ClassFile.ClassHierarchyResolverOption.of(
+            ClassHierarchyResolver.ofResourceParsing(ClassLoader.getSystemClassLoader()).cached()));
+
     private Bytecode() {}
 
     /**
@@ -36,10 +43,19 @@ final class Bytecode {
         return (type, element) -> {
             List<CodeTransform> all = element instanceof MethodModel method ? transforms.apply(method) : List.of();
             if (element instanceof MethodModel method && !all.isEmpty()) {
-                type.transformMethod(
-                        method,
-                        MethodTransform.transformingCode(
-                                all.stream().reduce(CodeTransform::andThen).orElseThrow()));
+                
+                type.transformMethod(method, (changed, part) -> {
+                    // A redefinition may add or remove a lambda only if its method is final.
+                    if (part instanceof AccessFlags flags
+                            && method.methodName().stringValue().startsWith("lambda$")
+                            && !flags.has(AccessFlag.STATIC)) {
+                        changed.withFlags(flags.flagsMask() | ClassFile.ACC_FINAL);
+                    } else if (part instanceof CodeModel code) {
+ changed.transformCode(code, all.stream().reduce(CodeTransform::andThen).orElseThrow());
+} else {
+ changed.with(part);
+}
+                });
             } else {
                 type.with(element);
             }

@@ -23,6 +23,7 @@ import java.lang.classfile.TypeKind;
 import java.lang.classfile.instruction.FieldInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -349,12 +350,24 @@ final class JdkChanges {
                         atEntry(code -> hook(length.apply(fileOf(code, stream)), "beforeAppend", "(" + FILE + "I)V"))));
     }
 
+    private static CodeTransform announcing(String hook, int... slots) {
+        return atEntry(code -> {
+            Arrays.stream(slots).forEach(code::aload);
+            hook(code, hook, "(" + "Ljava/lang/Object;".repeat(slots.length) + ")V");
+        });
+    }
+
     private void directories() {
         String provider = "sun/nio/fs/UnixFileSystemProvider";
-        CodeTransform announce = atEntry(code -> hook(code, "beforeChange", "()V"));
-        List.of("move(", "copy(", "implDelete(", "createLink(", "createDirectory(")
-                .forEach(method -> change(provider, method + PATH, announce));
-        List.of("renameTo(", "delete(", "mkdir(").forEach(method -> change("java/io/File", method, announce));
+        // The numbers are the slots of the paths.
+        change(provider, "copy(" + PATH, announcing("beforeCreation", 2));
+        change(provider, "createLink(" + PATH, announcing("beforeCreation", 1));
+        change(provider, "createDirectory(" + PATH, announcing("beforeCreation", 1));
+        change(provider, "move(" + PATH, announcing("beforeRename", 1, 2));
+        change(provider, "implDelete(" + PATH, announcing("beforeDeletion", 1));
+        change("java/io/File", "mkdir(", announcing("beforeCreation", 0));
+        change("java/io/File", "renameTo(", announcing("beforeRename", 0, 1));
+        change("java/io/File", "delete(", announcing("beforeDeletion", 0));
         String entries = "Ljava/nio/file/DirectoryStream;";
         change(provider, "newDirectoryStream(", atReturn(code -> hook(code, "sorted", "(" + entries + ")" + entries)));
         change(

@@ -19,6 +19,8 @@ public enum Probe {
     LOG_FROZEN("io/meridian/store/membership/Members", "freezeLog"),
     REPAIRING("io/meridian/store/segment/repair/ReplicaRepair", "beforeChunk"),
     CONFIGURED("com/alipay/sofa/jraft/core/NodeImpl", "unsafeApplyConfiguration"),
+    PROPOSED("io/meridian/router/route/InternalProposer", "send"),
+    RECOVERED("io/meridian/store/backup/Recovery$Recovered", "<init>"),
     ELECTED("io/meridian/store/raft/Applier", "onLeaderStart"),
     SNAPSHOT_BEGUN("io/meridian/store/raft/Applier", "onSnapshotSave"),
     SNAPSHOT_REQUESTED("com/alipay/sofa/jraft/storage/snapshot/SnapshotExecutorImpl", "registerDownloadingSnapshot");

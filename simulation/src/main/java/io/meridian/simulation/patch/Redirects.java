@@ -43,6 +43,7 @@ final class Redirects implements CodeTransform {
             Map.entry(
                     "java/lang/management/RuntimeMXBean.getName()Ljava/lang/String;",
                     "processName(Ljava/lang/Object;)Ljava/lang/String;"),
+            Map.entry("io/meridian/engine/Threshold.get()I", "threshold(Ljava/lang/Object;)I"),
             Map.entry("java/lang/Runtime.maxMemory()J", "maxMemory(Ljava/lang/Runtime;)J"),
             Map.entry(
                     "java/lang/Runtime.addShutdownHook(Ljava/lang/Thread;)V",
@@ -57,7 +58,7 @@ final class Redirects implements CodeTransform {
             Map.entry(
                     "javax/net/SocketFactory.createSocket()Ljava/net/Socket;",
                     "newSocket(Ljava/lang/Object;)Ljava/net/Socket;"),
-            Map.entry("java/nio/file/FileStore.getUsableSpace()J", "diskBytes(Ljava/nio/file/FileStore;)J"),
+            Map.entry("java/nio/file/FileStore.getUsableSpace()J", "freeBytes(Ljava/nio/file/FileStore;)J"),
             Map.entry("java/nio/file/FileStore.getTotalSpace()J", "diskBytes(Ljava/nio/file/FileStore;)J"),
             Map.entry(
                     "java/nio/file/Files.getLastModifiedTime(Ljava/nio/file/Path;[Ljava/nio/file/LinkOption;)"

@@ -4,31 +4,55 @@ package io.meridian.simulation.patch;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
+import java.lang.classfile.ClassTransform;
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.CodeElement;
 import java.lang.classfile.CodeTransform;
+import java.lang.classfile.Instruction;
 import java.lang.classfile.Label;
+import java.lang.classfile.instruction.ConstantInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.classfile.instruction.ReturnInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
+import java.lang.instrument.ClassDefinition;
+import java.lang.instrument.Instrumentation;
+import java.lang.instrument.UnmodifiableClassException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Loads the class path with the simulator's hooks inserted. It is the main class of a worker's JVM. */
+/** Loads the class path with the simulator's hooks inserted. It is the main class and the agent of a worker. */
 public final class RewritingLoader extends URLClassLoader {
     /** The packages that implement the hooks. */
     private static final Pattern UNCHANGED = Pattern.compile("io/meridian/simulation/(runtime|network|disk)/.*");
 
+    /** The packages that the worker shares with this loader. */
+    private static final String SHARED = RewritingLoader.class.getPackageName() + ".";
+
+    private static @Nullable Instrumentation instrumentation;
+
+    /** The class files that take the place of those on the class path, by the classes' names. */
+    private Map<String, Path> replacements = Map.of();
+
     private RewritingLoader(URL[] classPath) {
         super(classPath, ClassLoader.getPlatformClassLoader());
+    }
+
+    public static void premain(String options, Instrumentation given) {
+        instrumentation = given;
     }
 
     /** Runs the main class that the first argument names, with the other arguments. */
@@ -45,21 +69,79 @@ public final class RewritingLoader extends URLClassLoader {
 
     @Override
     protected Class<?> findClass(String name) throws ClassNotFoundException {
-        String className = name.replace('.', '/');
-        URL found = findResource(className + ".class");
-        if (found == null) {
-            throw new ClassNotFoundException(name);
+        if (name.startsWith(SHARED)) {
+            return Class.forName(name);
         }
-        try (InputStream in = found.openStream()) {
-            byte[] bytes = in.readAllBytes();
-            byte[] changed = UNCHANGED.matcher(className).matches() ? bytes : rewrite(className, bytes);
-            return defineClass(name, changed, 0, changed.length);
+        try {
+            byte[] bytes = rewrite(name, read(name, replacements), Bytecode.CLASS_FILES);
+            return defineClass(name, bytes, 0, bytes.length);
         } catch (IOException failed) {
             throw new ClassNotFoundException(name, failed);
         }
     }
 
-    private static byte[] rewrite(String className, byte[] original) {
+    private byte[] read(String name, Map<String, Path> replaced) throws IOException {
+        Path file = replaced.get(name);
+        URL found = file != null ? file.toUri().toURL() : findResource(name.replace('.', '/') + ".class");
+        if (found == null) {
+            throw new NoSuchFileException(name);
+        }
+        try (InputStream in = found.openStream()) {
+            return in.readAllBytes();
+        }
+    }
+
+    /**
+     * Uses these class files from now on, and the class path for all other classes. That keeps the JVM warm from one
+     * mutant to the next.
+     *
+     * @return false if a loaded class cannot be changed in that way, so that a new JVM is needed
+     */
+    public boolean replace(Map<String, Path> next) throws IOException {
+        Set<String> names = new TreeSet<>(replacements.keySet());
+        names.addAll(next.keySet());
+        List<ClassDefinition> changed = new ArrayList<>();
+        try {
+            for (String name : names) {
+                Class<?> loaded = findLoadedClass(name);
+                if (loaded != null && !Objects.equals(replacements.get(name), next.get(name))) {
+                    byte[] bytes = read(name, next);
+                    if (!initializerOf(bytes).equals(initializerOf(read(name, replacements)))) {
+                        return false;
+                    }
+                    changed.add(new ClassDefinition(loaded, rewrite(name, bytes, Bytecode.VERIFIABLE_FILES)));
+                }
+            }
+            replacements = Map.copyOf(next);
+            Objects.requireNonNull(instrumentation).redefineClasses(changed.toArray(ClassDefinition[]::new));
+            return true;
+        } catch (NoSuchFileException
+                | ClassNotFoundException
+                | UnmodifiableClassException
+                | UnsupportedOperationException
+                | LinkageError _) {
+            return false;
+        }
+    }
+
+    /** The instructions of a class's static initializer, which a redefinition does not run again. */
+    private static List<String> initializerOf(byte[] bytes) {
+        return Bytecode.CLASS_FILES.parse(bytes).methods().stream()
+                .filter(Bytecode::isInitializer)
+                .flatMap(method -> method.code().orElseThrow().elementStream())
+                .filter(Instruction.class::isInstance)
+                .map(element -> element instanceof ConstantInstruction constant
+                        ? constant.constantValue().toString()
+                        : element.toString().replaceFirst("bsm=.*", ""))
+                .toList();
+    }
+
+    private static byte[] rewrite(String name, byte[] given, ClassFile files) throws IOException {
+        String className = name.replace('.', '/');
+        if (UNCHANGED.matcher(className).matches()) {
+            return given;
+        }
+        byte[] original = Reach.instrument(className, given);
         ClassModel model = Bytecode.CLASS_FILES.parse(original);
         List<Probe> probes = Probe.of(model);
         List<CodeTransform> everywhere = new ArrayList<>();
@@ -72,13 +154,17 @@ public final class RewritingLoader extends URLClassLoader {
         if (className.equals("io/netty/buffer/AbstractByteBufAllocator")) {
             everywhere.add(heapBuffers(model.thisClass().asSymbol()));
         }
+        boolean isProduct = className.startsWith("io/meridian/");
+        if (isProduct) {
+            everywhere.add(RewritingLoader::reportAssertion);
+        }
         if (ProcessStatics.has(className)) {
             return ProcessStatics.relocate(model, everywhere);
         }
         if (everywhere.isEmpty() && probes.isEmpty() && model.methods().stream().noneMatch(Bytecode::isInitializer)) {
             return original;
         }
-        return Bytecode.CLASS_FILES.transformClass(model, Bytecode.transformingMethods(method -> {
+        ClassTransform members = Bytecode.transformingMethods(method -> {
             List<CodeTransform> transforms = new ArrayList<>(everywhere);
             probes.stream()
                     .filter(probe -> probe.observes(method))
@@ -87,7 +173,17 @@ public final class RewritingLoader extends URLClassLoader {
                 transforms.add(new MarkedInitializer(className));
             }
             return transforms;
-        }));
+        });
+        return files.transformClass(model, members);
+    }
+
+    private static void reportAssertion(CodeBuilder code, CodeElement element) {
+        code.with(element);
+        if (element instanceof InvokeInstruction call
+                && call.name().equalsString("<init>")
+                && call.owner().name().equalsString("java/lang/AssertionError")) {
+            Bytecode.hook(code.dup(), "assertionFails", "(Ljava/lang/AssertionError;)V");
+        }
     }
 
     /** Nothing would free the direct buffers of a killed process. */

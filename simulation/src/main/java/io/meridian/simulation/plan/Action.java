@@ -42,12 +42,20 @@ public enum Action {
     /** People sign in before the steps. In this one, another does, and a session, a key or an account is revoked. */
     REVOKE_PERSON(Kind.OPERATION),
     DELETE(Kind.OPERATION),
+    /** The cluster begins at the previous feature level. Each node in turn restarts, and allows the newest. */
+    UPGRADE(Kind.OPERATION),
 
     CRASH(Kind.FAULT),
     /** Stops a node in an orderly way, and starts it again. */
     RESTART(Kind.FAULT),
     /** Of the target, or of its whole region. */
     POWER_LOSS(Kind.FAULT),
+    /** Of all machines at once. */
+    BLACKOUT(Kind.FAULT),
+    /** Another program leaves the target's disk, or those of its region, one of the amounts at which a node reacts. */
+    FULL_DISK(Kind.FAULT),
+    /** A client fills the memory of all nodes, which then evict keys, move values to disk or refuse writes. */
+    MEMORY_PRESSURE(Kind.FAULT),
     LOST_DISK(Kind.FAULT),
     /** One or two nodes run for a while without their data, with an outdated configuration, and cut off. */
     MISSING_VOLUME(Kind.FAULT),
@@ -63,6 +71,8 @@ public enum Action {
     ONE_WAY_PARTITION(Kind.FAULT),
     /** The target loses its links to other regions, to its own region, or to one node there. It keeps the others. */
     PARTIAL_PARTITION(Kind.FAULT),
+    /** Some links between any nodes fail, each in one direction and for its own time. */
+    BROKEN_LINKS(Kind.FAULT),
     REGION_PARTITION(Kind.FAULT),
     /** The target's region crashes, loses power, or is cut off in one or both directions. Nobody fails it over. */
     REGION_OUTAGE(Kind.FAULT),
@@ -76,6 +86,8 @@ public enum Action {
     CLOCK_SKEW(Kind.FAULT),
     /** Of a whole process, or of one thread. */
     STALL(Kind.FAULT),
+    /** The database's leader pauses until another has taken a write. Reads wait in its sockets meanwhile. */
+    PAUSED_LEADER(Kind.FAULT),
     SLOW_SYNC(Kind.FAULT),
     FAILED_SYNC(Kind.FAULT),
 
@@ -104,10 +116,10 @@ public enum Action {
         return kind == Kind.SOLE_FAULT;
     }
 
-    /** Whether it is a fault that can keep a node from answering. */
+    /** Whether it can keep a node from answering. */
     public boolean hindersNodes() {
-        return isFault()
-                && !List.of(CLOCK_SKEW, COLD_VALUES, LAGGING_LOG, STALLED_REPAIR, BACKUP_OUTAGE)
+        return (isFault() || this == UPGRADE)
+ && !List.of(CLOCK_SKEW, COLD_VALUES, LAGGING_LOG, STALLED_REPAIR, BACKUP_OUTAGE)
                         .contains(this);
     }
 

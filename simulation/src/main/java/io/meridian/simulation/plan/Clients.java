@@ -10,5 +10,20 @@ public enum Clients {
     /** Appends to a value that moves and restores send in parts. */
     LARGE_VALUE,
     /** Sends each request to another node of a region, without a session token, as behind a balancer. */
-    BALANCED
+    BALANCED,
+    /** The clients of the chaos tests, on new keys after each failover or restore. */
+    MIXED,
+    /** An edge node, through which most of those connect. */
+    EDGE,
+    /** Writes each value to a key of every type, and reads them all back. */
+    TYPES,
+    /** Appends, publishes and produces in one transaction. */
+    OUTBOX,
+    /** Reads the topic as a member of a consumer group. */
+    CONSUMER_GROUP,
+    SCHEDULE,
+    /** Creates, uses and deletes further databases. */
+    TENANTS,
+    /** Sends large requests without a token, before the steps. */
+    ANONYMOUS
 }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -14,15 +15,17 @@ import java.util.stream.Collectors;
  * Everything that determines a scenario.
  *
  * @param seed chooses the schedule, the latencies and the clients' requests
+ * @param tuning chooses thresholds, settings and habits
  * @param placement chooses the regions of the managed database
  * @param leavesNodeBroken whether the first node that crashes stays down, if its groups can do without it
  */
 public record Plan(
-        long seed, Shape shape, int placement, List<Clients> clients, boolean leavesNodeBroken, List<Step> steps) {
+        long seed, Tuning tuning, Shape shape, int placement, List<Clients> clients, boolean leavesNodeBroken, List<Step> steps) {
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
 
     public Plan {
+        Objects.requireNonNull(tuning, "a plan needs a tuning");
         clients = List.copyOf(clients);
         steps = List.copyOf(steps);
     }
@@ -31,21 +34,33 @@ public record Plan(
         return steps.stream().anyMatch(step -> step.action() == action);
     }
 
+    /** The number of the database that most steps concern. */
+    public int focus() {
+        return steps.stream().filter(step -> step.database() == 0).count() * 2 > steps.size() ? 0 : 1;
+    }
+
     public Plan withSeed(long other) {
-        return new Plan(other, shape, placement, clients, leavesNodeBroken, steps);
+        return new Plan(other, tuning, shape, placement, clients, leavesNodeBroken, steps);
     }
 
     /** The plans that are one reduction smaller, the most promising first. */
     public List<Plan> reductions() {
         List<Plan> smaller = new ArrayList<>();
+        if (steps.size() > 5) {
+            smaller.add(withSteps(steps.subList(0, steps.size() / 2)));
+            smaller.add(withSteps(steps.subList(steps.size() / 2, steps.size())));
+        }
         for (int i = steps.size() - 1; i >= 0; i--) {
-            smaller.add(new Plan(seed, shape, placement, clients, leavesNodeBroken, without(steps, i)));
+            smaller.add(withSteps(without(steps, i)));
+        }
+        if (!tuning.isStandard()) {
+            smaller.add(new Plan(seed, Tuning.STANDARD, shape, placement, clients, leavesNodeBroken, steps));
         }
         if (leavesNodeBroken) {
-            smaller.add(new Plan(seed, shape, placement, clients, false, steps));
+            smaller.add(new Plan(seed, tuning, shape, placement, clients, false, steps));
         }
         for (int i = clients.size() - 1; i >= 0; i--) {
-            smaller.add(new Plan(seed, shape, placement, without(clients, i), leavesNodeBroken, steps));
+            smaller.add(new Plan(seed, tuning, shape, placement, without(clients, i), leavesNodeBroken, steps));
         }
         List<Integer> nodes = shape.nodes();
         for (int i = nodes.size() - 1; i >= 0; i--) {
@@ -53,10 +68,14 @@ public record Plan(
             fewer.set(i, 1);
             if (nodes.get(i) > 1 || i == 2) {
                 Shape less = shape.withNodes(nodes.get(i) > 1 ? fewer : without(nodes, i));
-                smaller.add(new Plan(seed, less, placement, clients, leavesNodeBroken, steps));
+                smaller.add(new Plan(seed, tuning, less, placement, clients, leavesNodeBroken, steps));
             }
         }
         return smaller;
+    }
+
+    private Plan withSteps(List<Step> others) {
+        return new Plan(seed, tuning, shape, placement, clients, leavesNodeBroken, others);
     }
 
     private static <T> List<T> without(List<T> all, int index) {
@@ -94,6 +113,7 @@ public record Plan(
         return """
                 {
                   "seed": %d,
+                  "tuning": %d,
                   "shape": %s,
                   "placement": %d,
                   "clients": %s,
@@ -103,7 +123,8 @@ public record Plan(
                 }
                 """.formatted(
                 seed,
-                JSON.valueToTree(shape),
+ tuning.seed(),
+ JSON.valueToTree(shape),
                 placement,
                 JSON.valueToTree(clients),
                 leavesNodeBroken,

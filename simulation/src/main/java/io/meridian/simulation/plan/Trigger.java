@@ -27,8 +27,13 @@ public enum Trigger {
     SNAPSHOT_BEGUN,
     /** A replica begins to fetch the leader's snapshot. */
     SNAPSHOT_REQUESTED,
-    /** A node is about to create, rename, link or delete a file. */
-    FILE_CHANGING,
+    /**
+     * A node is about to create, sync, rename or delete a file, or has just synced one. Each such step of a file counts
+     * once, so that a rare one is as likely as an append to the log.
+     */
+    FAILPOINT,
+    /** The control plane has sent a write to a group, and has no answer yet. */
+    PROPOSED,
     /** A node opens a file of a database's backup. */
     BACKUP_OPENED;
 
@@ -38,7 +43,8 @@ public enum Trigger {
                 + Math.floorMod(
                         choice / 2,
                         switch (this) {
-                            case FILE_CHANGING -> choice % 2 == 0 ? 30 : 400;
+                            case FAILPOINT -> choice % 2 == 0 ? 15 : 80;
+ case PROPOSED -> choice % 2 == 0 ? 3 : 8;
                             case BACKUP_OPENED, PARTLY_LOADED -> 3;
                             case VOTERS_CHANGING -> 2;
                             default -> 1;

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.simulation.scenario;
 
+import io.meridian.engine.Threshold;
 import io.meridian.metadata.Topology;
+import io.meridian.simulation.check.BackupCheck;
+import io.meridian.simulation.check.DurabilityWatch;
 import io.meridian.simulation.check.History;
 import io.meridian.simulation.check.LostWrites;
 import io.meridian.simulation.check.ReplicaWatch;
@@ -27,16 +30,18 @@ import io.meridian.simulation.operator.Replays;
 import io.meridian.simulation.plan.Action;
 import io.meridian.simulation.plan.Clients;
 import io.meridian.simulation.plan.Plan;
+import io.meridian.simulation.plan.Trigger;
 import io.meridian.simulation.runtime.Scheduler;
 import io.meridian.simulation.runtime.ThreadHooks;
 import io.meridian.simulation.step.Steps;
 import io.meridian.simulation.workload.Contents;
-import io.meridian.simulation.workload.Documents;
 import io.meridian.simulation.workload.Workload;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -53,8 +58,10 @@ final class Scenario {
     private final Plan plan;
     private final Scheduler scheduler;
     private final Timeline timeline;
+    private final Disks disks;
     private final Cluster cluster;
     private final History history;
+    private final DurabilityWatch durability;
     private final ReplicaWatch replicas;
     private final List<Database> databases = Database.all();
     private final Owner owner;
@@ -63,19 +70,24 @@ final class Scenario {
     private final Steps steps;
     private final Recovery recovery;
     private final Replays replays;
+    private final Map<Threshold, Integer> thresholds = new HashMap<>();
 
-    private Scenario(Plan plan, Cluster cluster, Signals signals) {
+    private Scenario(Plan plan, Scheduler scheduler, Timeline timeline, Path folder) throws IOException {
+        Signals signals = new Signals(scheduler);
+        Network network = new Network(scheduler, Duration.ofMillis(plan.shape().roundTripMillis()));
         this.plan = plan;
-        this.cluster = cluster;
-        this.scheduler = cluster.scheduler();
-        this.timeline = cluster.timeline();
+        this.scheduler = scheduler;
+        this.timeline = timeline;
+        this.disks = new Disks(scheduler, folder, new FileEvents(signals));
+        this.cluster = new Cluster(scheduler, network, disks, timeline, plan);
         this.history = new History(scheduler);
 
         Admin admin = new Admin(cluster);
-        this.replicas = new ReplicaWatch(cluster, history, signals);
         this.owner = new Owner(cluster, history, databases);
+ this.durability = new DurabilityWatch(cluster, history, owner::mayHaveDeleted);
+ this.replicas = new ReplicaWatch(cluster, history, signals, durability);
         this.people = new People(cluster, history);
-        this.workload = new Workload(cluster, history, owner);
+        this.workload = new Workload(plan, cluster, history, owner);
         this.steps =
                 new Steps(plan, new Steps.Parts(cluster, admin, owner, people, history, replicas, signals, databases));
         this.recovery = new Recovery(cluster, admin, owner, history, databases);
@@ -84,27 +96,81 @@ final class Scenario {
 
     /** Runs a plan on the calling thread, with its files in a new folder. */
     static Report run(Plan plan, Scheduler scheduler, Path folder, boolean keepsTimeline) throws IOException {
-        Network network = new Network(scheduler, Duration.ofMillis(plan.shape().roundTripMillis()));
-        Signals signals = new Signals();
-        boolean mayLosePower =
-                plan.has(Action.POWER_LOSS) || plan.has(Action.FAILOVER) || plan.has(Action.REGION_OUTAGE);
-        try (Disks disks = new Disks(scheduler, folder, mayLosePower, signals::fire);
-                Timeline timeline = new Timeline(scheduler)) {
-            Scenario scenario = new Scenario(plan, new Cluster(scheduler, network, disks, timeline, plan), signals);
-            Thread.setDefaultUncaughtExceptionHandler(scenario::threadDied);
-            Hooks.install(new Hooks.Handlers(
-                    new ThreadHooks(scheduler),
-                    disks,
-                    MemorySelectorProvider.on(network),
-                    () -> new MemorySocket(network),
-                    scenario.replicas,
-                    new IdentityProvider()::answer));
-            try {
-                return scenario.report(scheduler.run(scenario::playAndShowHangs), keepsTimeline);
-            } finally {
-                Hooks.install(null);
-                Thread.setDefaultUncaughtExceptionHandler(null);
+        try (Timeline timeline = new Timeline(scheduler)) {
+            return new Scenario(plan, scheduler, timeline, folder).run(keepsTimeline);
+        }
+    }
+
+    private Report run(boolean keepsTimeline) throws IOException {
+        Thread.setDefaultUncaughtExceptionHandler(this::threadDied);
+        Hooks.install(new Hooks.Handlers(
+                new ThreadHooks(scheduler),
+                disks,
+                MemorySelectorProvider.on(cluster.network()),
+                () -> new MemorySocket(cluster.network()),
+                replicas,
+                error -> fail(Invariant.ASSERTIONS.violated(ViolationException.stackTraceOf(error))),
+                threshold -> valueOf((Threshold) threshold),
+                new IdentityProvider()::answer));
+        try (disks) {
+            return report(scheduler.run(this::playAndShowHangs), keepsTimeline);
+        } finally {
+            Hooks.install(null);
+            Thread.setDefaultUncaughtExceptionHandler(null);
+        }
+    }
+
+    private int valueOf(Threshold threshold) {
+        return thresholds.computeIfAbsent(threshold, _ -> {
+            int value = plan.tuning().valueOf(threshold);
+            if (value != threshold.standard()) {
+                timeline.add("threshold: " + threshold.name() + " is " + value);
             }
+            return value;
+        });
+    }
+
+    /** Ends the scenario from a node's thread, which must not see the violation. */
+    private void fail(ViolationException violation) {
+        if (!scheduler.currentProcess().isKilled()) {
+            timeline.add(violation.invariant() + " is violated here");
+            scheduler.fail(violation);
+        }
+    }
+
+    private final class FileEvents implements Disks.Listener {
+        private final Signals signals;
+
+        FileEvents(Signals signals) {
+            this.signals = signals;
+        }
+
+        @Override
+        public void reach(String failpoint) {
+            signals.reach(failpoint);
+        }
+
+        @Override
+        public void backupOpened() {
+            signals.fire(Trigger.BACKUP_OPENED);
+        }
+
+        @Override
+        public void beforeDeletion(Path file) {
+            try {
+                durability.beforeDeletion(file);
+            } catch (ViolationException violation) {
+                fail(violation);
+            }
+        }
+
+        @Override
+        public void violated(String evidence) {
+            String stack = ViolationException.stackTraceOf(new Throwable())
+                    .lines()
+                    .filter(PRODUCT_FRAME.asPredicate())
+                    .collect(Collectors.joining("\n"));
+            fail(Invariant.DURABILITY.violated(evidence + "\n" + stack));
         }
     }
 
@@ -135,11 +201,12 @@ final class Scenario {
     }
 
     private void play() {
+        timeline.add("settings: " + cluster.configuration().drawnSettings() + (cluster.isOperatorHasty() ? "; the operator is hasty" : ""));
         if (!cluster.start()) {
             throw Invariant.LIVENESS.violated("a new cluster does not become ready");
         }
         steps.prepare();
-        workload.start(databases, plan.clients());
+        workload.start(databases, replicas);
         scheduler.spawn(scheduler.harness(), "topology", this::watchTopology);
         scheduler.sleep(400);
         history.markReplicated();
@@ -160,14 +227,14 @@ final class Scenario {
             people.requirePromises();
             checked()
                     .forEach(database ->
-                            new WriteCheck(history, database, read(database).values()).requireConfirmedWrites());
+                            new WriteCheck(history, database, workload.read(database).values()).requireConfirmedWrites());
             lostWrites = replays.replayAll();
             recovery.awaitHealth();
         }
         check(lostWrites);
-        if (plan.clients().contains(Clients.SEARCH)) {
-            checked().forEach(database -> Documents.requireIndexed(cluster, history, database));
-        }
+        timeline.add("the data has been checked");
+ checkBackups();
+ cluster.machines().forEach(machine -> machine.disk().requireRenamesSynced());
     }
 
     /** The cluster remembers which nodes have been irreplaceable. */
@@ -201,8 +268,19 @@ final class Scenario {
                 .toList();
     }
 
-    private Contents read(Database database) {
-        return Contents.read(cluster, history, database, plan.clients().contains(Clients.TOPICS));
+    private void checkBackups() {
+        boolean isContinuous = plan.shape().retainsLog()
+                && history.isUnbroken()
+                && Stream.of(Action.CLOCK_SKEW, Action.LOST_DISK, Action.DAMAGED_REPLICA).noneMatch(plan::has);
+        new BackupCheck(cluster, isContinuous).requireAll();
+        steps.restoreBackups(checked()::contains, backup -> {
+            Database database = backup.database();
+            // Reading a topic adds a record to it.
+            long readNanos = scheduler.nowNanos();
+            new WriteCheck(history, database, workload.read(database).values())
+                    .requireBackedUp(backup.requestedNanos(), backup.doneNanos(), readNanos);
+            workload.checkAtEachNode(database);
+        });
     }
 
     private void check(LostWrites lostWrites) {
@@ -213,33 +291,37 @@ final class Scenario {
                 .map(group -> group.id().toString())
                 .collect(Collectors.toSet()));
         for (Database database : checked()) {
-            Contents contents = read(database);
+            Contents contents = workload.read(database);
             Supplier<WriteCheck> current = () -> new WriteCheck(
                     history,
                     database,
-                    Stream.concat(contents.values().stream(), workload.receiver().received().stream())
+                    Stream.concat(contents.values().stream(), workload.settledMessages(database).stream())
                             .toList());
             long deadline = scheduler.nowNanos() + DELIVERY_TIMEOUT.toNanos();
             while (scheduler.nowNanos() < deadline
-                    && awaitsMessages(current.get().lost(lostWrites))) {
+                    && awaitsMessages(current.get(), lostWrites)) {
                 scheduler.sleep(500);
             }
-            current.get().requireAll(lostWrites);
-            current.get().requireConsistency(contents.reads());
+            WriteCheck check = current.get();
+            check.requireAll(lostWrites);
+            check.requireConsistency(contents.reads());
+            workload.check(database, contents.values());
         }
+        workload.checkEpochs();
         // A failover may forget a new database, but not its writes.
         databases.stream()
                 .filter(owner::hasDisappeared)
                 .forEach(database -> new WriteCheck(
                                 history,
                                 database,
-                                List.copyOf(workload.receiver().received()))
+                                workload.settledMessages(database))
                         .requireAll(lostWrites));
         recovery.verify();
     }
 
-    private static boolean awaitsMessages(List<Write> missing) {
-        return !missing.isEmpty() && missing.stream().allMatch(write -> write.kind() == Clients.QUEUE);
+    private static boolean awaitsMessages(WriteCheck check, LostWrites lostWrites) {
+        List<Write> missing = check.lost(lostWrites);
+        return missing.isEmpty() ? check.lacksMessageOfTransaction() : missing.stream().allMatch(write -> write.kind() == Clients.QUEUE);
     }
 
     private Report report(Optional<Throwable> failure, boolean keepsTimeline) {

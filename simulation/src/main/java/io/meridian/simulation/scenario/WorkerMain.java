@@ -2,6 +2,8 @@
 package io.meridian.simulation.scenario;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.meridian.simulation.patch.Reach;
+import io.meridian.simulation.patch.RewritingLoader;
 import io.meridian.simulation.plan.Plan;
 import io.meridian.simulation.runtime.Scheduler;
 import java.io.BufferedReader;
@@ -14,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 
 /** Runs each plan that it reads from its input, and prints the report. Each is one line of JSON. */
 public final class WorkerMain {
@@ -22,8 +25,14 @@ public final class WorkerMain {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** A plan, and whether to report its timeline even if it passes. */
-    public record Request(Plan plan, boolean keepsTimeline) {}
+    /** Printed in place of a report if this JVM cannot change to a request's classes. It then exits. */
+    public static final String NEEDS_NEW_JVM = "needs a new JVM";
+
+    /**
+     * @param keepsTimeline whether to report the timeline even if the plan passes
+     * @param mutated the class files of a mutant, by the classes' names
+     */
+    public record Request(Plan plan, boolean keepsTimeline, Map<String, Path> mutated) {}
 
     private WorkerMain() {}
 
@@ -33,6 +42,11 @@ public final class WorkerMain {
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = in.readLine(); line != null; line = in.readLine()) {
             Request request = JSON.readValue(line, Request.class);
+            if (!((RewritingLoader) WorkerMain.class.getClassLoader()).replace(request.mutated())) {
+                out.println(NEEDS_NEW_JVM);
+                out.flush();
+                Runtime.getRuntime().halt(0);
+            }
             Scheduler scheduler = new Scheduler(request.plan().seed());
             Thread watchdog = Thread.ofPlatform().daemon().start(() -> watch(scheduler));
             PrintWriter trace = trace(scheduler, request.plan());
@@ -40,6 +54,7 @@ public final class WorkerMain {
                     request.plan(), scheduler, Path.of("scenario").toAbsolutePath(), request.keepsTimeline());
             trace.close();
             watchdog.interrupt();
+            Reach.save();
             out.println(JSON.writeValueAsString(report));
             out.flush();
         }

@@ -11,6 +11,7 @@ import io.meridian.simulation.check.Restore;
 import io.meridian.simulation.client.Http;
 import io.meridian.simulation.cluster.Cluster;
 import io.meridian.simulation.cluster.Database;
+import io.meridian.simulation.cluster.Invariant;
 import io.meridian.simulation.cluster.Machine;
 import io.meridian.simulation.operator.Admin;
 import io.meridian.simulation.operator.Owner;
@@ -18,12 +19,12 @@ import io.meridian.simulation.plan.Shape;
 import io.meridian.simulation.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -38,10 +39,7 @@ final class DatabaseSteps {
     private final Owner owner;
     private final History history;
     private final boolean prefersSpread;
-    // By the database's label.
-    private final Map<String, Backup> backups = new HashMap<>();
-
-    private record Backup(String id, long requestedNanos, long doneNanos) {}
+    private final List<DatabaseBackup> backups = new ArrayList<>();
 
     DatabaseSteps(Cluster cluster, Admin admin, Owner owner, History history, Shape shape) {
         this.prefersSpread = shape.spread() != Shape.Spread.NONE;
@@ -161,7 +159,7 @@ final class DatabaseSteps {
                     attempt.node(), "POST", "create-backup/" + database.uuid(), Map.of("name", "at-" + requestedNanos));
             if (isFinished(response)) {
                 String id = response.headers().getOrDefault("meridian-backup-id", "");
-                backups.put(database.label(), new Backup(id, requestedNanos, scheduler.nowNanos()));
+                backups.add(new DatabaseBackup(database, id, requestedNanos, scheduler.nowNanos()));
             }
             return effectOf(response);
         });
@@ -169,7 +167,7 @@ final class DatabaseSteps {
 
     Effect restore(Attempt attempt) {
         return onManaged(attempt, database -> {
-            Backup backup = backups.get(database.label());
+            DatabaseBackup backup = backups.reversed().stream().filter(made -> made.database().equals(database)).findFirst().orElse(null);
             if (backup == null) {
                 return Effect.NONE;
             }
@@ -188,6 +186,24 @@ final class DatabaseSteps {
             }
             return effectOf(response);
         });
+    }
+
+    /** Restores each backup in a healthy cluster. A failover or a cluster's restore may have lost its record. */
+    void restoreAll(Predicate<Database> isChecked, boolean mayLackFiles, Consumer<DatabaseBackup> compare) {
+        for (DatabaseBackup backup : backups) {
+            Database database = backup.database();
+            if (!isChecked.test(database)) {
+                continue;
+            }
+            history.addBreak();
+            Http.Response response = owner.send(
+                    cluster.anyServing(), "POST", "restore-backup/" + database.uuid(), Map.of("backup_id", backup.id()));
+            if (isFinished(response)) {
+                compare.accept(backup);
+            } else if (!mayLackFiles && !(response.status() == 404 && !history.isUnbroken())) {
+                throw Invariant.RESTORES.violated("backup " + backup.id() + " of " + database + " is not restored: " + response);
+            }
+        }
     }
 
     /** The clients leave the database alone for a while, and the operator sends it to sleep on some nodes. */

@@ -122,10 +122,9 @@ final class FailoverStep {
 
     private boolean failOver(String lost, String home, Runnable onConfirmation) {
         String command = "failover from=" + lost + " to=" + home;
-        scheduler.sleep(2_000);
         for (int attempt = 0; attempt < DRY_RUNS_MAX; attempt++) {
-            scheduler.sleep(1_000);
-            long sinceNanos = scheduler.nowNanos() - FAULT_AFTERMATH_NANOS;
+            scheduler.sleep(attempt > 0 ? 1_000 : cluster.isOperatorHasty() ? 0 : 3_000);
+            long sinceNanos = scheduler.nowNanos() - FAULT_AFTERMATH_NANOS - faults.healingTime().toNanos();
             Machine node = respondingNodeOf(home).orElse(null);
             Admin.Reply dryRun = node == null ? null : admin.run(node, command + " dry-run", PATIENCE);
             if (node == null || dryRun == null || !dryRun.isDone()) {

@@ -55,12 +55,12 @@ final class Faults {
         this.leavesNodeBroken = leavesNodeBroken;
     }
 
-    private void announce(Attempt attempt, String what, String... regions) {
+    void announce(Attempt attempt, String what, String... regions) {
         cluster.timeline().add("fault: " + what + ", for " + attempt.step().millis() + " ms");
         attempt.activity().confineTo(regions);
     }
 
-    private Effect lastUntil(Attempt attempt, Runnable end) {
+    Effect lastUntil(Attempt attempt, Runnable end) {
         scheduler.sleep(attempt.step().millis());
         cluster.timeline().add("the " + attempt.step().action() + " ends");
         end.run();
@@ -101,6 +101,11 @@ final class Faults {
         List<Machine> machines = attempt.random().nextBoolean() ? List.of(node) : cluster.machinesOf(node.region());
         announce(attempt, machines + " lose power", node.region());
         return lastUntil(attempt, cutPower(machines));
+    }
+
+    Effect blackOut(Attempt attempt) {
+        announce(attempt, "all machines lose power");
+        return lastUntil(attempt, cutPower(cluster.machines()));
     }
 
     /** Returns what restores the power. Until then, their peers get no resets. */
@@ -323,9 +328,34 @@ final class Faults {
         }
     }
 
+    /** Returns what ends the fault. The links then come back at once, or one by one. */
     private Runnable add(LinkFault fault) {
         cluster.network().add(fault);
-        return () -> cluster.network().remove(fault);
+        Duration time = healingTime();
+        return time.isZero()
+                ? () -> cluster.network().remove(fault)
+                : () -> cluster.network().heal(fault, time, cluster.tuning().isRarely("healing by connection", 2));
+    }
+
+    /** How long after the end of a fault the last link comes back. */
+    Duration healingTime() {
+        return Duration.ofMillis(cluster.tuning().oneOf("healing time", List.of(0, 600, 4_000)));
+    }
+
+    Effect breakLinks(Attempt attempt) {
+        List<String> names = new ArrayList<>();
+        double share = attempt.oneOf(List.of(0.15, 0.3, 0.6));
+        for (Machine from : cluster.machines()) {
+            for (Machine to : cluster.machines()) {
+                if (!from.equals(to) && attempt.random().nextDouble() < share) {
+                    names.add(from + " to " + to);
+                    Runnable repair = add(LinkFault.cut((one, other) -> one.equals(from.host()) && other.equals(to.host())));
+                    var _ = scheduler.after(attempt.random().nextLong(1 + attempt.step().millis() * 1_000_000L), repair);
+                }
+            }
+        }
+        announce(attempt, "the links from " + names + " fail");
+        return names.isEmpty() ? Effect.NONE : lastUntil(attempt, () -> {});
     }
 
     /** Cuts the links between nodes that leave a side. Clients can still reach it. */
@@ -513,7 +543,7 @@ final class Faults {
 
     Effect failSyncs(Attempt attempt) {
         Disk disk = attempt.target().disk();
-        int before = disk.failedSyncs();
+        int before = disk.failures();
         // Its replicas may stay stopped afterwards, so it is not confined to its time.
         announce(
                 attempt,
@@ -521,6 +551,6 @@ final class Faults {
                 attempt.target().region());
         disk.failSyncs(true);
         var _ = lastUntil(attempt, () -> disk.failSyncs(false));
-        return disk.failedSyncs() > before ? Effect.DONE : Effect.NONE;
+        return disk.failures() > before ? Effect.DONE : Effect.NONE;
     }
 }

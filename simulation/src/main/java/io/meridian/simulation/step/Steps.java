@@ -25,12 +25,14 @@ import io.meridian.simulation.plan.Step;
 import io.meridian.simulation.plan.Target;
 import io.meridian.simulation.plan.Trigger;
 import io.meridian.simulation.runtime.Scheduler;
+import io.meridian.simulation.workload.Filler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -54,6 +56,7 @@ public final class Steps {
     private final Admin admin;
     private final Owner owner;
     private final People people;
+    private final History history;
     private final ReplicaWatch replicas;
     private final Signals signals;
     private final List<Database> databases;
@@ -87,6 +90,7 @@ public final class Steps {
         this.admin = parts.admin();
         this.owner = parts.owner();
         this.people = parts.people();
+ this.history = parts.history();
         this.replicas = parts.replicas();
         this.signals = parts.signals();
         this.databases = parts.databases();
@@ -162,6 +166,12 @@ public final class Steps {
             }
         }
         var _ = await(Trigger.IDLE, 1);
+        scheduler.sleep(plan.steps().stream().anyMatch(step -> step.action().isFault() || step.action() == Action.FAILOVER) ? faults.healingTime().toMillis() : 0);
+    }
+
+    /** Restores each backup of a database that has completed, and lets the caller compare the result. */
+    public void restoreBackups(Predicate<Database> isChecked, Consumer<DatabaseBackup> compare) {
+        managed.restoreAll(isChecked, plan.has(Action.BACKUP_OUTAGE), compare);
     }
 
     private Optional<String> await(Trigger trigger, int occurrence) {
@@ -191,13 +201,13 @@ public final class Steps {
         Database database = named.exists() || step.action() == Action.CREATE ? named : databases.get(1);
         Action action = step.action();
         boolean isOnce = action.isFault() || action == Action.FAILOVER || action == Action.RESTORE_CLUSTER;
-        if (action.hindersNodes() || action == Action.FAILOVER || action == Action.RESTORE_CLUSTER) {
+ if (action.hindersNodes() || action == Action.FAILOVER || action == Action.RESTORE_CLUSTER) {
             replicas.allowLongSwitches();
         }
         Effect effect = Effect.NONE;
         for (int i = 0; i < (isOnce ? 1 : ATTEMPTS_MAX) && effect != Effect.DONE; i++) {
             if (i > 0) {
-                scheduler.sleep(RETRY_MILLIS);
+                scheduler.sleep(cluster.isOperatorHasty() ? RETRY_MILLIS / 2 : RETRY_MILLIS);
             }
             SplittableRandom random = new SplittableRandom(step.choice());
             Activities.Activity activity = activities.begin(action, database);
@@ -212,7 +222,7 @@ public final class Steps {
     private Machine targetOf(Step step, Database database, Optional<String> triggeredAt) {
         Optional<String> node = switch (step.target()) {
             case TRIGGER -> triggeredAt;
-            case DATABASE_LEADER -> cluster.mainGroupOf(database.name()).flatMap(replicas::leaderOf);
+            case DATABASE_LEADER -> leaderOf(database);
             case METADATA_LEADER ->
                 cluster.topology()
                         .flatMap(known ->
@@ -226,7 +236,11 @@ public final class Steps {
         return node.map(cluster::machine).orElse(all.get(Math.floorMod(step.choice(), all.size())));
     }
 
-    private Optional<String> bystander(Database database, int choice) {
+    private Optional<String> leaderOf(Database database) {
+ return cluster.mainGroupOf(database.name()).flatMap(replicas::leaderOf);
+}
+
+ private Optional<String> bystander(Database database, int choice) {
         Topology known = cluster.topology().orElse(null);
         if (known == null) {
             return Optional.empty();
@@ -284,6 +298,17 @@ public final class Steps {
                 DatabaseSteps.effectOf(
                         people.revoke(attempt.node(), attempt.step().choice()));
             case DELETE -> managed.delete(attempt);
+            case UPGRADE -> topology.upgrade(attempt);
+            case BLACKOUT -> faults.blackOut(attempt);
+            case FULL_DISK -> new FullDiskStep(cluster, faults).perform(attempt);
+            case MEMORY_PRESSURE ->
+                new Filler(cluster, history, databases.getFirst()).fill(Duration.ofMillis(attempt.step().millis()))
+                        ? Effect.DONE
+                        : Effect.NONE;
+            case BROKEN_LINKS -> faults.breakLinks(attempt);
+            case PAUSED_LEADER ->
+                new PausedLeaderStep(cluster, history, faults)
+                        .perform(attempt, leaderOf(attempt.database()).map(cluster::machine).orElse(attempt.target()));
             case CRASH -> faults.crash(attempt);
             case RESTART -> faults.restart(attempt);
             case POWER_LOSS -> faults.losePower(attempt);

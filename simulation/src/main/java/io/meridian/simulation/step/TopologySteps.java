@@ -44,8 +44,8 @@ final class TopologySteps {
     }
 
     private Effect run(Attempt attempt, String command) {
-        return admin.run(attempt.node(), command, PATIENCE).effect();
-    }
+        return admin.run(attempt.node(), command, cluster.isOperatorHasty() ? Duration.ofSeconds(1) : PATIENCE).effect();
+}
 
     private Stream<Group> groups() {
         return cluster.topology().stream().flatMap(topology -> topology.groups().stream());
@@ -101,6 +101,23 @@ final class TopologySteps {
                                 .filter(region -> !region.equals(group.home().name())))
                         .map(region -> run(attempt, "switchover group=" + group.id() + " to=" + region)))
                 .orElse(Effect.NONE);
+    }
+
+    /** Restarts each node in turn with a configuration that allows the newest feature level. */
+    Effect upgrade(Attempt attempt) {
+        List<Machine> machines = new ArrayList<>(cluster.initialMachines());
+ Collections.shuffle(machines, attempt.random());
+        for (Machine machine : machines) {
+            cluster.timeline().add("the operator upgrades " + machine);
+            machine.shutDownAndHold();
+            cluster.configuration().upgrade(machine);
+            machine.release();
+            if (!cluster.isOperatorHasty()) {
+                var _ = cluster.scheduler().await(machine::isServing, Duration.ofSeconds(3));
+            }
+            cluster.scheduler().sleep(attempt.random().nextInt(1_500));
+        }
+        return Effect.DONE;
     }
 
     /** Adds nodes that a database's home does not need, up to as many as it has. */

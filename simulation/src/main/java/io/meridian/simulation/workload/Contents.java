@@ -12,10 +12,8 @@ import io.meridian.simulation.cluster.Database;
 import io.meridian.simulation.cluster.Invariant;
 import io.meridian.simulation.cluster.Machine;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
@@ -55,6 +53,9 @@ public record Contents(List<Operation> reads, List<String> values) {
                 values.addAll(elements.values());
             }
             values.addAll(session.peek(Database.RETRIED));
+ if (session.isHealthy()) {
+ values.addAll(session.peek(Database.TYPED));
+}
             if (session.isHealthy()) {
                 values.addAll(LargeValue.read(session));
             }
@@ -80,9 +81,7 @@ public record Contents(List<Operation> reads, List<String> values) {
 
     private static List<String> fetchUpTo(String end, Cluster cluster, Database database, Machine node)
             throws IOException {
-        String login = database.name() + "/default:" + database.token();
-        List<String> headers = List.of(
-                "Authorization: Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8)));
+        List<String> headers = List.of(ConsumerGroup.authorization(database));
         List<String> values = new ArrayList<>();
         long offset = 0;
         while (!values.contains(end)) {

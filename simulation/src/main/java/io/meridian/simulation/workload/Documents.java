@@ -2,82 +2,76 @@
 package io.meridian.simulation.workload;
 
 import io.meridian.chaos.client.Answer;
-import io.meridian.chaos.history.Level;
 import io.meridian.simulation.check.History;
-import io.meridian.simulation.cluster.Cluster;
-import io.meridian.simulation.cluster.Database;
 import io.meridian.simulation.cluster.Invariant;
-import io.meridian.simulation.cluster.Machine;
-import java.net.ConnectException;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.stream.Stream;
 
-/** The client of a search index. It also writes the types that come with search, which the digests then compare. */
-public final class Documents {
+/** The client of a search index over tags, numbers and vectors. */
+final class Documents {
     private static final String INDEX = "documents";
-    private static final List<String> KEYS = List.of("doc:a", "doc:b", "doc:c", "doc:d");
+    private static final int KEYS = 40;
+
+    private static final String CREATE = "FT.CREATE " + INDEX + " PREFIX 1 doc: SCHEMA v TAG n NUMERIC"
+            + " e VECTOR HNSW 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2";
+
+    /** Any eight printable characters are two floats. */
+    private static final String WRITE = """
+            for i = ARGV[2], ARGV[3] do
+              local e = string.char(48 + i, 48, 48 + i, 65, 48, 48, 48 + #ARGV[1] * i % 64, 65)
+              redis.call('HSET', 'doc:' .. i, 'v', ARGV[1], 'n', i, 'e', e)
+            end
+            return 0""";
+
     private static final String READ_ALL = """
             local found = {}
-            for _, key in ipairs(KEYS) do found[#found + 1] = redis.call('HGET', key, 'v') or nil end
-            return found""";
-    private static final String WRITE_OTHERS = """
-            redis.call('BF.ADD', KEYS[1], ARGV[1])
-            redis.call('CF.ADD', KEYS[2], ARGV[1])
-            redis.call('TS.ADD', KEYS[3], '*', 1, 'ON_DUPLICATE', 'SUM')
-            redis.call('VADD', KEYS[4], 'VALUES', 2, 1, #ARGV[1], ARGV[1])
-            return redis.call('ARINSERT', KEYS[5], ARGV[1])""";
-    private static final Duration TIMEOUT = Duration.ofSeconds(15);
-    private static final int ATTEMPTS = 20;
+            for i = 0, %d do
+              local v = redis.call('HGET', 'doc:' .. i, 'v')
+              found[#found + 1] = v and 'doc:' .. i .. v or nil
+            end
+            return found""".formatted(KEYS);
+
+    /** Each finds every document. */
+    private static final List<String> QUERIES = List.of("*", "@n:[0 1000]", "*=>[KNN 100 @e $e EF_RUNTIME 200]");
 
     private Documents() {}
 
     /** Makes one call. Every value is new, so a document never returns to an earlier state. */
     static void use(Session session, History history, SplittableRandom random) {
-        String key = KEYS.get(random.nextInt(KEYS.size()));
-        String value = history.nextValue();
-        switch (random.nextInt(8)) {
-            case 0 -> session.call("EVAL", WRITE_OTHERS, "5", "x:bf", "x:cf", "x:ts", "x:vs", "x:ar", value);
-            case 1 -> session.call("DEL", key);
-            case 2, 3, 4 -> session.call("HSET", key, "v", value);
-            default -> compare(session);
+        int first = random.nextInt(KEYS);
+        int last = random.nextBoolean() ? first : random.nextInt(first, KEYS);
+        String key = "doc:" + first;
+        switch (random.nextInt(24)) {
+            case 0 -> session.call("FT.DROPINDEX", INDEX);
+            case 1 -> session.call("RENAME", key, "doc:" + random.nextInt(KEYS));
+            case 2, 3 -> session.call("PEXPIRE", key, Integer.toString(random.nextInt(1, 2_000)));
+            case 4, 5 -> session.call("DEL", key, "doc:" + last);
+            case 6, 7, 8, 9, 10, 11, 12 ->
+                session.call("EVAL", WRITE, "1", key, history.nextValue(), Integer.toString(first), Integer.toString(last));
+            default -> compare(session, QUERIES.get(random.nextInt(QUERIES.size())));
         }
     }
 
-    /** Requires an answer that equals the keys from every node of a healthy cluster. */
-    public static void requireIndexed(Cluster cluster, History history, Database database) {
-        for (Machine node : cluster.serving()) {
-            String error = "";
-            boolean isEqual = false;
-            for (int attempt = 0; !isEqual && attempt < ATTEMPTS && cluster.isMember(node); attempt++) {
-                try (Session session = new Session(cluster, history, database, node, Level.SESSION, TIMEOUT)) {
-                    isEqual = session.isHealthy() && compare(session);
-                    error = session.lastError();
-                } catch (ConnectException down) {
-                    error = String.valueOf(down.getMessage());
-                }
-                cluster.scheduler().sleep(isEqual ? 0 : 1_000);
-            }
-            if (!isEqual && cluster.isMember(node)) {
-                throw Invariant.LIVENESS.violated(database + " cannot be searched at " + node + ": " + error);
-            }
-        }
+    /** Makes every query. Returns false if one could not be compared. */
+    static boolean checkAll(Session session) {
+        return QUERIES.stream().allMatch(query -> compare(session, query));
     }
 
     /** Searches between two reads of the keys; returns false if those differ, or if anything was refused. */
-    private static boolean compare(Session session) {
+    private static boolean compare(Session session, String query) {
         Optional<Set<Object>> before = read(session);
         if (before.isEmpty()) {
             return false;
         }
-        if (!(session.call("FT.SEARCH", INDEX, "*") instanceof Answer.Value(List<?> hits))) {
-            // A failover or a restore may have lost the definition.
+        List<String> search = new ArrayList<>(List.of("FT.SEARCH", INDEX, query));
+        search.addAll(List.of("RETURN 1 v LIMIT 0 100 PARAMS 2 e 000A000A DIALECT 2".split(" ", -1)));
+        if (!(session.call(search.toArray(String[]::new)) instanceof Answer.Value(List<?> hits))) {
             if (session.lastError().endsWith("no such index")) {
-                var _ = session.call("FT.CREATE", INDEX, "PREFIX", "1", "doc:", "SCHEMA", "v", "TAG");
+                var _ = session.call(CREATE.split(" ", -1));
             }
             return false;
         }
@@ -85,21 +79,17 @@ public final class Documents {
             return false;
         }
         Set<Object> found = new HashSet<>();
-        for (Object hit : hits) {
-            if (hit instanceof List<?> fields) {
-                found.add(fields.getLast());
-            }
+        for (int i = 2; i < hits.size(); i += 2) {
+            found.add(hits.get(i - 1).toString() + ((List<?>) hits.get(i)).getLast());
         }
         if (!found.equals(before.get()) || !hits.getFirst().equals((long) found.size())) {
-            throw Invariant.INDEXES.violated(session + " has " + before.get() + ", but a search returns " + hits);
+            throw Invariant.INDEXES.violated(session + " has " + before.get() + ", but " + query + " returns " + hits);
         }
         return true;
     }
 
     private static Optional<Set<Object>> read(Session session) {
-        String[] line = Stream.concat(Stream.of("EVAL_RO", READ_ALL, Integer.toString(KEYS.size())), KEYS.stream())
-                .toArray(String[]::new);
-        return session.call(line) instanceof Answer.Value(List<?> values)
+        return session.call("EVAL_RO", READ_ALL, "1", "doc:0") instanceof Answer.Value(List<?> values)
                 ? Optional.of(new HashSet<>(values))
                 : Optional.empty();
     }

@@ -17,6 +17,7 @@ import io.meridian.simulation.client.RespClient;
 import io.meridian.simulation.client.RestClient;
 import io.meridian.simulation.cluster.Cluster;
 import io.meridian.simulation.cluster.Database;
+import io.meridian.simulation.cluster.Invariant;
 import io.meridian.simulation.cluster.Machine;
 import io.meridian.simulation.plan.Clients;
 import io.meridian.simulation.runtime.Scheduler;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A Redis client's connection to one database at one node, which records its calls in the history. */
 final class Session implements AutoCloseable {
@@ -36,6 +38,7 @@ final class Session implements AutoCloseable {
     private final CommandClient client;
     private final int number;
     private final Level level;
+    private final String login;
     private final List<String> written = new ArrayList<>();
     private Answer last = new Answer.Value("OK");
 
@@ -44,21 +47,22 @@ final class Session implements AutoCloseable {
 
     Session(Cluster cluster, History history, Database database, Machine node, Level level, Duration timeout)
             throws ConnectException {
-        this(
-                cluster,
-                history,
-                database,
-                node,
-                level,
-                new RespClient(cluster.network(), node.address(Machine.RESP_PORT), timeout));
-        if (call("AUTH", database.token()) instanceof Answer.Value) {
+        this(cluster, history, database, node, level, timeout, database.token());
+    }
+
+    /** @param login the arguments of AUTH */
+    Session(Cluster cluster, History history, Database database, Machine node, Level level, Duration timeout, String login)
+            throws ConnectException {
+        this(cluster, history, database, node, level, login, new RespClient(cluster.network(), node.address(Machine.RESP_PORT), timeout));
+        if (call(("AUTH " + login).split(" ", -1)) instanceof Answer.Value) {
             var _ = call("MERIDIAN", "CONSISTENCY", level.setting());
         }
         isReady = isHealthy();
     }
 
     private Session(
-            Cluster cluster, History history, Database database, Machine node, Level level, CommandClient client) {
+            Cluster cluster, History history, Database database, Machine node, Level level, String login, CommandClient client) {
+ this.login = login;
         this.scheduler = cluster.scheduler();
         this.history = history;
         this.database = database;
@@ -79,7 +83,8 @@ final class Session implements AutoCloseable {
                 database,
                 node,
                 level,
-                new RestClient(new Http(cluster.network()), node.address(Machine.REST_PORT), headers, timeout));
+ database.token(),
+ new RestClient(new Http(cluster.network()), node.address(Machine.REST_PORT), headers, timeout));
     }
 
     Answer call(String... words) {
@@ -158,6 +163,31 @@ final class Session implements AutoCloseable {
         history.addTransaction(values);
     }
 
+    /**
+     * Appends to a list, publishes a message and adds a record, in one transaction.
+     *
+     * @param isDoomed whether the record is for a partition that the topic lacks
+     */
+    void appendWithMessage(String url, boolean isDoomed) {
+        List<String> values = Stream.generate(history::nextValue).limit(3).toList();
+        isReady = false;
+        for (List<String> command : List.of(
+                List.of("MULTI"),
+                List.of("RPUSH", Database.RETRIED, values.get(0)),
+                List.of("QUEUE.PUBLISH", url, values.get(1), "RETRIES", "100"),
+                List.of("TOPIC.ADD", Database.TOPIC, values.get(2), "PARTITION", isDoomed ? "7" : "0"))) {
+            if (!(call(command.toArray(String[]::new)) instanceof Answer.Value)) {
+                return;
+            }
+        }
+        long callNanos = scheduler.nowNanos();
+        var _ = call("EXEC");
+        record(Clients.KEYS, Database.RETRIED, values.get(0), callNanos);
+        record(Clients.QUEUE, "", values.get(1), callNanos);
+        record(Clients.TOPICS, Database.TOPIC, values.get(2), callNanos);
+        history.addTransaction(values);
+    }
+
     /** Appends a new value to the topic, and returns it. */
     String produce() {
         String value = history.nextValue();
@@ -173,6 +203,9 @@ final class Session implements AutoCloseable {
 
     private void record(Clients kind, String key, String value, long callNanos) {
         written.add(value);
+        if (isHealthy() && history.isRevoked(login, callNanos)) {
+            throw Invariant.REVOCATIONS.violated(this + " accepts " + value + " from the revoked login " + login);
+        }
         history.add(new Write(
                 database,
                 kind,
@@ -189,7 +222,7 @@ final class Session implements AutoCloseable {
     void confirm(int otherRegions) {
         if (call("WAITAOF", "1", Integer.toString(otherRegions), "1500") instanceof Answer.Value(List<?> counts)
                 && counts.getLast().equals((long) otherRegions)) {
-            written.forEach(history::confirm);
+            written.forEach(value -> history.confirm(value, otherRegions));
         }
     }
 

@@ -4,20 +4,30 @@ package io.meridian.simulation.workload;
 import io.meridian.chaos.history.Level;
 import io.meridian.chaos.history.Outcome;
 import io.meridian.simulation.check.History;
+import io.meridian.simulation.check.ReplicaWatch;
 import io.meridian.simulation.check.Write;
 import io.meridian.simulation.client.Http;
 import io.meridian.simulation.cluster.Cluster;
 import io.meridian.simulation.cluster.Database;
+import io.meridian.simulation.cluster.Invariant;
 import io.meridian.simulation.cluster.Machine;
+import io.meridian.simulation.operator.AnonymousClient;
 import io.meridian.simulation.operator.Owner;
+import io.meridian.simulation.plan.Action;
 import io.meridian.simulation.plan.Clients;
+import io.meridian.simulation.plan.Plan;
 import io.meridian.simulation.runtime.Scheduler;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Runs the clients of all databases. They use any node, including those of a region that has been failed over. */
 public final class Workload {
@@ -26,17 +36,25 @@ public final class Workload {
 
     private static final int CALLS_PER_SESSION_MAX = 30;
     private static final int ATTEMPTS_MAX = 4;
+    private static final int CHECKS_MAX = 20;
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(15);
 
+    private final Plan plan;
     private final Cluster cluster;
     private final Scheduler scheduler;
     private final History history;
     private final Owner owner;
     private final Receiver receiver;
     private final SplittableRandom random;
+    private final Map<Database, Publisher> publishers = new LinkedHashMap<>();
+    private final Map<Database, ConsumerGroup> consumers = new LinkedHashMap<>();
+    private final Map<Database, List<Predicate<Session>>> checksAtEachNode = new LinkedHashMap<>();
+    private final List<MixedClients> mixed = new ArrayList<>();
     private boolean isStopped;
     private int running;
 
-    public Workload(Cluster cluster, History history, Owner owner) {
+    public Workload(Plan plan, Cluster cluster, History history, Owner owner) {
+        this.plan = plan;
         this.cluster = cluster;
         this.scheduler = cluster.scheduler();
         this.history = history;
@@ -45,37 +63,119 @@ public final class Workload {
         this.random = scheduler.random().split();
     }
 
-    public Receiver receiver() {
-        return receiver;
+    /** With a drawn tuning, only the database that most steps concern gets all clients, which saves real time. */
+    public void start(List<Database> databases, ReplicaWatch replicas) {
+        receiver.start();
+        Database focus = databases.get(plan.focus());
+        for (Database database : databases) {
+            if (database.equals(focus) || plan.tuning().isStandard()) {
+                plan.clients().forEach(kind -> start(database, kind));
+            } else {
+                repeat(database, Clients.KEYS, () -> runSession(database, anyLevel(), this::useKey));
+            }
+        }
+        if (plan.clients().contains(Clients.MIXED)) {
+            mixed.add(new MixedClients(cluster, history, replicas, focus, plan));
+            spawn(() -> mixed.getFirst().run(() -> isStopped));
+        }
+        if (plan.clients().contains(Clients.TENANTS)) {
+            repeat(databases.getFirst(), Clients.TENANTS, new Tenants(cluster, history, owner, databases, random)::createUseAndDelete);
+        }
+        if (plan.clients().contains(Clients.ANONYMOUS)) {
+            new AnonymousClient(cluster, cluster.anyServing()).requireRefusals();
+        }
     }
 
-    public void start(List<Database> databases, List<Clients> kinds) {
-        receiver.start();
-        for (Database database : databases) {
-            for (Clients kind : kinds) {
-                switch (kind) {
-                    case KEYS -> {
-                        repeat(database, () -> runSession(database, Level.LINEARIZABLE, this::useKey));
-                        repeat(database, () -> runSession(database, Level.SESSION, this::useKey));
-                        repeat(database, () -> appendWithRetries(database));
+    private void start(Database database, Clients kind) {
+        Consumer<Runnable> repeat = work -> repeat(database, kind, work);
+        Consumer<Consumer<Session>> repeatSessions = call -> repeat.accept(() -> runSession(database, anyLevel(), call));
+        switch (kind) {
+            case KEYS -> {
+                repeat.accept(() -> runSession(database, Level.LINEARIZABLE, this::useKey));
+                repeatSessions.accept(this::useKey);
+                repeat.accept(() -> appendWithRetries(database));
+            }
+            case TOPICS -> repeatSessions.accept(this::produce);
+            case SEARCH -> {
+                repeatSessions.accept(session -> Documents.use(session, history, random));
+                checksAtEachNode.computeIfAbsent(database, _ -> new ArrayList<>()).add(Documents::checkAll);
+            }
+            case TYPES -> {
+                repeatSessions.accept(session -> Types.use(session, random));
+                checksAtEachNode.computeIfAbsent(database, _ -> new ArrayList<>()).add(Types::checkAll);
+            }
+            case LARGE_VALUE -> repeat.accept(() -> appendToLargeValue(database));
+            case BALANCED -> {
+                Balancer balancer = new Balancer(cluster, history, database, random);
+                repeat.accept(balancer::appendAndRead);
+                repeat.accept(balancer::appendAndRead);
+            }
+            case QUEUE -> repeat.accept(publisherOf(database)::publish);
+            case SCHEDULE -> repeat.accept(publisherOf(database)::schedule);
+            case OUTBOX ->
+                repeatSessions.accept(session -> session.appendWithMessage(receiver.url(Receiver.Answers.AT_ONCE), random.nextInt(6) == 0));
+            case CONSUMER_GROUP ->
+                repeat.accept(consumers.computeIfAbsent(database, _ -> new ConsumerGroup(cluster, history, database))::consumeAndCommit);
+            case MIXED, EDGE, TENANTS, ANONYMOUS -> {}
+        }
+    }
+
+    private Publisher publisherOf(Database database) {
+        return publishers.computeIfAbsent(database, _ -> new Publisher(cluster, history, database, receiver, random));
+    }
+
+    private Level anyLevel() {
+        return List.of(Level.SESSION, Level.SESSION, Level.BOUNDED, Level.LINEARIZABLE).get(random.nextInt(4));
+    }
+
+    /** Reads a database of a healthy cluster. */
+    public Contents read(Database database) {
+        return Contents.read(cluster, history, database, plan.clients().contains(Clients.TOPICS) || plan.clients().contains(Clients.OUTBOX));
+    }
+
+    /** The messages that have been delivered, and those of a database that are dead letters for a reason. */
+    public List<String> settledMessages(Database database) {
+        return Stream.concat(
+                        receiver.accepted().stream(),
+                        Stream.ofNullable(publishers.get(database))
+                                .filter(_ -> database.exists())
+                                .flatMap(publisher -> publisher.deadLetters().stream()))
+                .toList();
+    }
+
+    /** Runs the clients' own checks of a database that has recovered, and has these values. */
+    public void check(Database database, List<String> values) {
+        Optional.ofNullable(publishers.get(database))
+                .ifPresent(publisher -> publisher.requireDeliveries(cluster.configuration().hasRightClocks()));
+        Optional.ofNullable(consumers.get(database)).ifPresent(consumer -> consumer.requireCommits(values));
+        checkAtEachNode(database);
+    }
+
+    public void checkEpochs() {
+        mixed.forEach(MixedClients::check);
+    }
+
+    /** Reads the types and searches the index at each member, and so in each replica. */
+    public void checkAtEachNode(Database database) {
+        for (Predicate<Session> check : checksAtEachNode.getOrDefault(database, List.of())) {
+            for (Machine node : cluster.serving()) {
+                Optional<String> error = Optional.of("");
+                for (int attempt = 0; error.isPresent() && cluster.isMember(node); attempt++) {
+                    if (attempt == CHECKS_MAX) {
+                        throw Invariant.LIVENESS.violated(database + " cannot be checked at " + node + ": " + error.get());
                     }
-                    case TOPICS -> repeat(database, () -> runSession(database, Level.SESSION, this::produce));
-                    case SEARCH ->
-                        repeat(
-                                database,
-                                () -> runSession(
-                                        database,
-                                        random.nextBoolean() ? Level.SESSION : Level.LINEARIZABLE,
-                                        session -> Documents.use(session, history, random)));
-                    case LARGE_VALUE -> repeat(database, () -> appendToLargeValue(database));
-                    case BALANCED -> {
-                        Balancer balancer = new Balancer(cluster, history, database, random);
-                        repeat(database, balancer::appendAndRead);
-                        repeat(database, balancer::appendAndRead);
-                    }
-                    case QUEUE -> repeat(database, () -> publish(database));
+                    scheduler.sleep(attempt == 0 ? 0 : 1_000);
+                    error = errorOf(check, database, node);
                 }
             }
+        }
+    }
+
+    private Optional<String> errorOf(Predicate<Session> check, Database database, Machine node) {
+        try (Session session = new Session(cluster, history, database, node, Level.SESSION, CHECK_TIMEOUT)) {
+            return session.isHealthy() && check.test(session) ? Optional.empty() : Optional.of(session.lastError());
+        } catch (ConnectException down) {
+            return Optional.of(String.valueOf(down.getMessage()));
         }
     }
 
@@ -87,16 +187,23 @@ public final class Workload {
         }
     }
 
-    private void repeat(Database database, Runnable work) {
+    private void spawn(Runnable client) {
         running++;
         scheduler.spawn(scheduler.harness(), "client", () -> {
+            client.run();
+            running--;
+        });
+    }
+
+    private void repeat(Database database, Clients kind, Runnable work) {
+        int slowness = plan.tuning().oneOf("slowness of " + kind, List.of(1, 1, 2, 4));
+        spawn(() -> {
             while (!isStopped) {
                 if (isUsed(database)) {
                     work.run();
                 }
-                scheduler.sleep(random.nextInt(100, 500));
+                scheduler.sleep((long) slowness * random.nextInt(100, 500));
             }
-            running--;
         });
     }
 
@@ -105,14 +212,18 @@ public final class Workload {
     }
 
     private void runSession(Database database, Level level, Consumer<Session> call) {
-        try (Session session = new Session(cluster, history, database, cluster.anyServing(), level, TIMEOUT)) {
+        boolean isGuest = plan.has(Action.REVOKE_USER) && random.nextBoolean() && !history.isRevoked(Owner.guestOf(database), scheduler.nowNanos());
+        String login = isGuest ? Owner.guestOf(database) : database.token();
+        // A patient client gets the answers that a node gives after an election or a pause.
+        Duration timeout = plan.tuning().isRarely("patient clients", 3) && random.nextBoolean() ? CHECK_TIMEOUT : TIMEOUT;
+        try (Session session = new Session(cluster, history, database, cluster.anyServing(), level, timeout, login)) {
             for (int left = random.nextInt(CALLS_PER_SESSION_MAX);
                     left >= 0 && session.isUsable() && isUsed(database);
                     left--) {
                 call.accept(session);
                 scheduler.sleep(random.nextInt(200));
             }
-            if (session.lastError().startsWith("WRONGPASS")) {
+            if (!isGuest && session.lastError().startsWith("WRONGPASS")) {
                 var _ = owner.refresh();
             }
         } catch (ConnectException _) {
@@ -198,33 +309,5 @@ public final class Workload {
                 scheduler.nowNanos(),
                 outcome,
                 responses.toString()));
-    }
-
-    /** Some messages are delayed, so that they are in the queue during the steps. */
-    private void publish(Database database) {
-        Machine node = cluster.anyServing();
-        String value = history.nextValue();
-        long callNanos = scheduler.nowNanos();
-        Http.Response response = new Http(cluster.network())
-                .send(
-                        node.address(Machine.REST_PORT),
-                        "POST /v2/publish/" + receiver.url(),
-                        List.of(
-                                "Authorization: Bearer " + database.token(),
-                                "Upstash-Delay: " + random.nextInt(4) + "s",
-                                "Upstash-Retries: 100",
-                                "Upstash-Retry-Delay: 1000"),
-                        value,
-                        TIMEOUT);
-        history.add(new Write(
-                database,
-                Clients.QUEUE,
-                "",
-                value,
-                node.name(),
-                callNanos,
-                scheduler.nowNanos(),
-                response.outcome(),
-                response.toString()));
     }
 }

@@ -79,7 +79,7 @@ class WriteCheckTest {
     @Test
     void aConfirmedWriteSurvivesOneFailoverButNotNecessarilyTwo() {
         write("a", 10, Outcome.OK);
-        history.confirm("a");
+        history.confirm("a", 1);
 
         history.beginFailover();
         assertThat(violatedBy(new LostWrites("a", "", Set.of("shop")))).contains(Invariant.CONFIRMED_WRITES);

@@ -43,7 +43,7 @@ class UnsyncedWritesTest {
 
     private static void write(RandomAccessFile file, UnsyncedWrites unsynced, long position, String text)
             throws IOException {
-        unsynced.add(position, text.length());
+        var _ = unsynced.add(position, text.length(), 0);
         file.seek(position);
         file.writeBytes(text);
     }

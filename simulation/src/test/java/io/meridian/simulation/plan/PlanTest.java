@@ -24,7 +24,7 @@ class PlanTest {
 
         assertThatThrownBy(() -> Plan.parse(text.replaceFirst("\"action\":\"\\w+\"", "\"action\":\"FLOOD\"")))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContainingAll("line 8, steps #1, action", "FLOOD", "FAILOVER");
+                .hasMessageContainingAll("line 9, steps #1, action", "FLOOD", "FAILOVER");
         assertThatThrownBy(() -> Plan.parse(text.replaceFirst("\"database\":\\d", "\"database\":3")))
                 .hasMessageContaining("must be 0, 1 or 2");
         assertThatThrownBy(() -> Plan.parse(text.replaceFirst("\"nodes\":\\[[^]]*]", "\"nodes\":[]")))
@@ -42,17 +42,33 @@ class PlanTest {
                 .allMatch(pair -> plans.stream().anyMatch(plan -> plan.has(pair.first()) && plan.has(pair.second())));
         assertThat(plans.stream().flatMap(plan -> plan.steps().stream()).map(Step::trigger))
                 .contains(Trigger.values());
+        assertThat(plans.stream().flatMap(plan -> plan.clients().stream())).contains(Clients.values());
+    }
+
+    @Test
+    void aTuningDrawsEachThresholdWithinItsRangeAndMostlySmall() {
+        Threshold threshold = new Threshold("batch bytes", 16 << 20, 4 << 10);
+
+        List<Integer> values = LongStream.rangeClosed(1, 900)
+                .mapToObj(seed -> new Tuning(seed).valueOf(threshold))
+                .toList();
+
+        assertThat(Tuning.STANDARD.valueOf(threshold)).isEqualTo(threshold.standard());
+        assertThat(values).allMatch(value -> value >= threshold.smallest() && value <= threshold.standard());
+        assertThat(values).filteredOn(value -> value == threshold.standard()).hasSizeBetween(250, 350);
+        assertThat(values).filteredOn(value -> value < 4 * threshold.smallest()).hasSizeGreaterThan(330);
     }
 
     @Test
     void reductionsEndAtTheEmptyPlanOnTwoNodes() {
-        Plan plan = RandomPlans.of(7);
-        while (!plan.reductions().isEmpty()) {
+        Plan plan = RandomPlans.of(1);
+ while (!plan.reductions().isEmpty()) {
             plan = plan.reductions().getFirst();
         }
 
         assertThat(plan.steps()).isEmpty();
         assertThat(plan.clients()).isEmpty();
+ assertThat(plan.tuning()).isEqualTo(Tuning.STANDARD);
         assertThat(plan.shape().nodes()).containsExactly(1, 1);
     }
 }

@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation.campaign;
+
+import io.meridian.simulation.cluster.Invariant;
+import io.meridian.simulation.plan.Plan;
+import io.meridian.simulation.scenario.Report;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Finds, for each of many mutants, the first plan of a campaign that detects it.
+ *
+ * <p>A campaign for each would take hours. Each plan therefore runs with as many undetected mutants as fit together,
+ * and a failure is narrowed down by halves. A mutant counts as detected only if the plan fails with it alone, and passes
+ * without any. That may miss a detection that a campaign of its own would have made, but never invents one.
+ */
+public final class MutantHunt {
+    private final Worker.Build build;
+    private final Path root;
+    private final Path folder;
+    private final Consumer<String> progress;
+    private final List<Mutant> undetected;
+    private final Map<String, Detection> detections = new TreeMap<>();
+    private final Map<String, Map<String, Path>> compiled = new HashMap<>();
+    private final List<Failure> withoutMutants = new ArrayList<>();
+    private int started;
+
+    /** @param scenario its number in the campaign, from 1 */
+    public record Detection(int scenario, Failure failure) {}
+
+    /** @param folder for the mutants' classes */
+    public MutantHunt(List<Mutant> mutants, Worker.Build build, Path root, Path folder, Consumer<String> progress) {
+        this.undetected = new CopyOnWriteArrayList<>(mutants);
+        this.build = build;
+        this.root = root;
+        this.folder = folder;
+        this.progress = progress;
+    }
+
+    /** Returns the detections by the mutants' names. */
+    public Map<String, Detection> run(List<Plan> plans, List<Worker> workers, BiConsumer<String, Failure> onFailure)
+            throws IOException, InterruptedException {
+        for (Mutant mutant : undetected) {
+            var _ = classesOf(List.of(mutant));
+        }
+        Worker.onEach(workers, worker -> {
+            for (int next = take(); next < plans.size() && !undetected.isEmpty(); next = take()) {
+                for (List<Mutant> batch : batches()) {
+                    hunt(next + 1, plans.get(next), batch, worker, onFailure);
+                }
+                if (next % 10 == 9) {
+                    progress.accept((next + 1) + " scenarios, " + undetected.size() + " mutants left");
+                }
+            }
+        });
+        return detections;
+    }
+
+    private synchronized int take() {
+        return started++;
+    }
+
+    /** The plans that fail without any mutant. */
+    public synchronized List<Failure> failures() {
+        return List.copyOf(withoutMutants);
+    }
+
+    /** Divides the undetected mutants into groups whose edits do not conflict. */
+    private List<List<Mutant>> batches() throws IOException {
+        List<List<Mutant>> batches = new ArrayList<>(List.of(new ArrayList<>()));
+        for (Mutant mutant : undetected) {
+            int place = 0;
+            while (place < batches.size() && !fits(batches.get(place), mutant)) {
+                place++;
+            }
+            if (place == batches.size()) {
+                batches.add(new ArrayList<>());
+            }
+            batches.get(place).add(mutant);
+        }
+        return batches;
+    }
+
+    private boolean fits(List<Mutant> batch, Mutant mutant) throws IOException {
+        try {
+            var _ = Stream.concat(batch.stream(), Stream.of(mutant)).reduce(Mutant::and).orElseThrow().applyTo(root);
+            return true;
+        } catch (IllegalArgumentException _) {
+            return false;
+        }
+    }
+
+    private void hunt(int scenario, Plan plan, List<Mutant> batch, Worker worker, BiConsumer<String, Failure> onFailure)
+            throws IOException {
+        Report report = run(plan, batch, worker);
+        if (report.hasPassed()) {
+            return;
+        }
+        Report original = run(plan, List.of(), worker);
+        if (original.hasPassed()) {
+            narrow(scenario, new Failure(plan, report), batch, worker, onFailure);
+        } else {
+            progress.accept("seed " + plan.seed() + " violates " + original.violated() + " without any mutant");
+            onFailure.accept("", new Failure(plan, original));
+            synchronized (this) {
+                withoutMutants.add(new Failure(plan, original));
+            }
+        }
+    }
+
+    private void narrow(int scenario, Failure failure, List<Mutant> batch, Worker worker, BiConsumer<String, Failure> onFailure)
+            throws IOException {
+        if (batch.size() > 1) {
+            for (List<Mutant> half : List.of(batch.subList(0, batch.size() / 2), batch.subList(batch.size() / 2, batch.size()))) {
+                List<Mutant> left = half.stream().filter(undetected::contains).toList();
+                Report report = left.isEmpty() ? null : run(failure.plan(), left, worker);
+                if (report != null && !report.hasPassed()) {
+                    narrow(scenario, new Failure(failure.plan(), report), left, worker, onFailure);
+                }
+            }
+        } else if (failure.report().violated() != Invariant.SIMULATOR && undetected.removeAll(batch)) {
+            String name = batch.getFirst().name();
+            progress.accept("scenario %d, seed %d detects %s as %s"
+                    .formatted(scenario, failure.plan().seed(), name, failure.report().violated()));
+            onFailure.accept(name, failure);
+            synchronized (this) {
+                detections.put(name, new Detection(scenario, failure));
+            }
+        }
+    }
+
+    private Report run(Plan plan, List<Mutant> batch, Worker worker) throws IOException {
+        return worker.mutate(classesOf(batch)).run(plan, false);
+    }
+
+    private synchronized Map<String, Path> classesOf(List<Mutant> batch) throws IOException {
+        Mutant all = batch.stream().reduce(Mutant::and).orElse(null);
+        if (all != null && !compiled.containsKey(all.name())) {
+            compiled.put(all.name(), all.compile(build, root, folder.resolve(Integer.toString(compiled.size()))));
+        }
+        return all == null ? Map.of() : Objects.requireNonNull(compiled.get(all.name()));
+    }
+}

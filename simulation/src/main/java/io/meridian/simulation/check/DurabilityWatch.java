@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation.check;
+
+import io.meridian.engine.Bytes;
+import io.meridian.simulation.cluster.Cluster;
+import io.meridian.simulation.cluster.Database;
+import io.meridian.simulation.cluster.Invariant;
+import io.meridian.simulation.cluster.Machine;
+import io.meridian.simulation.plan.Clients;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Checks that what must survive is synced: each entry when it is first applied, each write when it is acknowledged or
+ * confirmed, and each record of a topic when a copy of it is deleted. No fault has to strike at the right moment.
+ */
+public final class DurabilityWatch {
+    /** These have an entry's time and its random seed, which make it unique. */
+    private static final int START_BYTES = 18;
+
+    /** An entry commits in the configuration of its append. A change of voters appends two more. */
+    private static final int RECENT_CONFIGURATIONS = 3;
+
+    private static final Pattern VALUE = Pattern.compile("\\(w\\d+\\)");
+    private static final Pattern SEGMENTS = Pattern.compile("store/groups/[^/]+/topics/.+");
+
+    private final Cluster cluster;
+    private final History history;
+    private final Predicate<Database> mayBeDeleted;
+    // By group and leader. An old leader may still commit entries after a failover.
+    private final Map<String, Map<String, List<List<String>>>> voters = new HashMap<>();
+    // By value: the entries that have it.
+    private final Map<String, List<Entry>> entries = new HashMap<>();
+    private final Map<String, Write> records = new HashMap<>();
+ private long movedNanos;
+    
+
+    /** @param start its first bytes, in ISO 8859-1 */
+    record Entry(String group, long index, String start, long nanos) {}
+
+    public DurabilityWatch(Cluster cluster, History history, Predicate<Database> mayBeDeleted) {
+ this.mayBeDeleted = mayBeDeleted;
+        this.cluster = cluster;
+        this.history = history;
+        history.watch(this::acknowledged, this::confirmed);
+    }
+
+    
+
+    /** Records that a group has entered another stage of a move. */
+ void moved() {
+ movedNanos = cluster.scheduler().nowNanos();
+}
+
+ /** Records that a leader appends a configuration with these voters. */
+    void configured(String group, List<String> names) {
+        List<List<String>> recent = voters.computeIfAbsent(group, _ -> new TreeMap<>()).computeIfAbsent(cluster.scheduler().currentProcess().name(), _ -> new ArrayList<>());
+        recent.remove(names);
+        recent.add(names);
+        if (recent.size() > RECENT_CONFIGURATIONS) {
+            recent.removeFirst();
+        }
+    }
+
+    /** Checks an entry that no replica has applied before. */
+    Entry committed(String group, long index, Bytes bytes) {
+        String text = new String(bytes.array(), bytes.offset(), bytes.length(), StandardCharsets.ISO_8859_1);
+        Entry entry = new Entry(group, index, text.substring(0, Math.min(START_BYTES, text.length())).replaceFirst("\0+\\z", ""), cluster.scheduler().nowNanos());
+        VALUE.matcher(text)
+                .results()
+                .forEach(value -> entries.computeIfAbsent(value.group(), _ -> new ArrayList<>()).add(entry));
+        List<List<String>> recent = voters.getOrDefault(group, Map.of()).values().stream().flatMap(List::stream).toList();
+        if (!recent.isEmpty()
+                && recent.reversed().stream()
+                        .noneMatch(names -> 2 * holders(entry, names.stream().map(cluster::machine)).count() > names.size())) {
+            throw Invariant.DURABILITY.violated("entry %d of group %s is applied, but of the voters %s only %s have synced it"
+                    .formatted(index, group, recent.getLast(), holders(entry, cluster.machines().stream()).toList()));
+        }
+        return entry;
+    }
+
+    private static Stream<Machine> holders(Entry entry, Stream<Machine> machines) {
+        return machines.filter(machine -> machine.disk().hasSynced(entry.group(), entry.index(), entry.start()));
+    }
+
+    boolean isSyncedIn(String region, Entry entry) {
+        return holders(entry, cluster.machinesOf(region).stream()).findAny().isPresent();
+    }
+
+    private void acknowledged(Write write) {
+        if (!entries.containsKey(write.value())) {
+            throw Invariant.DURABILITY.violated("no replica has applied " + write);
+        }
+        if (write.kind() == Clients.TOPICS) {
+            records.put(write.value(), write);
+        }
+    }
+
+    /** Without read regions, WAITAOF counts replicas, so this only requires that many machines. */
+    private void confirmed(String value, int others) {
+ List<Entry> copies = entries.getOrDefault(value, List.of());
+ if (copies.stream().allMatch(entry -> entry.nanos() <= movedNanos)) {
+ // The count may be that of another group.
+ return;
+}
+        List<Machine> holders = copies.stream()
+                .flatMap(entry -> holders(entry, cluster.machines().stream()))
+                .distinct()
+                .toList();
+        boolean countsRegions = copies.stream().allMatch(entry -> cluster.regionsOf(entry.group()).size() > 1);
+        long count = countsRegions ? holders.stream().map(Machine::region).distinct().count() : holders.size();
+        if (count <= others && history.isUnbroken()) {
+            throw Invariant.DURABILITY.violated("WAITAOF counts %d others for %s, but only %s have synced it".formatted(others, value, holders));
+        }
+    }
+
+    /** Requires another replica to have the acknowledged records of a segment that a node is about to delete. */
+    public void beforeDeletion(Path file) {
+        if ( !history.breaksNanos().isEmpty() || !history.isUnbroken() || !file.toString().contains("/topics/") || !Files.isRegularFile(file)) {
+            return;
+        }
+        Set<String> last = valuesIn(file);
+        last.removeIf(value -> !records.containsKey(value) || mayBeDeleted.test(records.get(value).database()));
+        for (Machine machine : cluster.machines()) {
+            if (machine.disk().isUnmounted() || machine.hasLostDisk()) {
+                return;
+            }
+            for (Path other : last.isEmpty() ? Set.<Path>of() : machine.disk().sizes(SEGMENTS).keySet()) {
+                Path copy = machine.disk().folder().resolve(other);
+                if (!copy.equals(file) && Files.isRegularFile(copy)) {
+                    last.removeAll(valuesIn(copy));
+                }
+            }
+        }
+        if (!last.isEmpty()) {
+            throw Invariant.LAST_COPY.violated("no other replica has " + last + " when a node deletes " + file);
+        }
+    }
+
+    private static Set<String> valuesIn(Path file) {
+        try {
+            return VALUE.matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
+                    .results()
+                    .map(MatchResult::group)
+                    .collect(Collectors.toCollection(TreeSet::new));
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+}

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation.plan;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Puts a failover or a restore inside another operation. Most data losses have been there, and need more steps in the
+ * right order than a swarm is likely to draw.
+ */
+final class AimedPlans {
+    private static final List<List<Integer>> WITH_BYSTANDER =
+            List.of(List.of(1, 1, 1), List.of(1, 1, 1), List.of(1, 1, 1), List.of(3, 1, 1));
+
+    /** The actions whose effects span groups or replicas, or that a failover must not undo. */
+    private static final List<Action> INTERRUPTED = List.of(
+            Action.REBALANCE,
+            Action.MOVE,
+            Action.MOVE,
+            Action.PLACE_PREFIX,
+            Action.RELOCATE,
+            Action.CREATE,
+            Action.DAMAGED_SLEEP_FILE,
+            Action.BACK_UP_DATABASE,
+            Action.RESTORE_DATABASE,
+            Action.RESTORE_DATABASE);
+
+    /** What a region that is cut off may accept, although its failover loses it. */
+    private static final List<Action> DIVERGING = List.of(
+            Action.REVOKE_USER,
+            Action.REVOKE_USER,
+            Action.REVOKE_PERSON,
+            Action.CREATE,
+            Action.CREATE,
+            Action.RELOCATE,
+            Action.RESTORE_DATABASE,
+            Action.RESTORE_DATABASE,
+            Action.ROTATE,
+            Action.DELETE,
+            Action.MOVE,
+            Action.CHANGE_MEMBERS);
+
+    /** What leaves the survivors of a failover behind. */
+    private static final List<Action> LAGS = List.of(
+            Action.LAGGING_LOG,
+            Action.LAGGING_LOG,
+            Action.LAGGING_LOG,
+            Action.REGION_PARTITION,
+            Action.NODE_PARTITION,
+            Action.CRASH,
+            Action.CRASH,
+            Action.STALLED_REPAIR,
+            Action.STALLED_REPAIR,
+            Action.SLOW_LINK);
+
+    private static final List<Action> LAGS_OF_MOVES = List.of(
+            Action.NODE_PARTITION,
+            Action.NODE_PARTITION,
+            Action.LAGGING_LOG,
+            Action.LAGGING_LOG,
+            Action.STALLED_REPAIR);
+
+    /** No change of the topology begins during an outage, but these lags let it. */
+    private static final Set<Action> QUIET_LAGS = EnumSet.of(Action.LAGGING_LOG, Action.STALLED_REPAIR);
+
+
+    private AimedPlans() {}
+
+    /** An operation, something that leaves a region behind, and a failover in one of the operation's states. */
+    static Plan interruption(Draft draft) {
+        Action operation = draft.oneOf(INTERRUPTED);
+        Action lag = draft.oneOf(LAGS);
+        draft.prepareFor(List.of(operation));
+        Step lagging = draft.step(Trigger.AT_ONCE, draft.upTo(1_000), lag).at(Target.BYSTANDER).lasting(draft.random.nextInt(4_000, 20_000));
+        if (QUIET_LAGS.contains(lag)) {
+            draft.add(lagging);
+        }
+        draft.add(draft.step(Trigger.AT_ONCE, draft.upTo(2_000), operation));
+        if (!QUIET_LAGS.contains(lag) && draft.random.nextBoolean()) {
+            draft.add(lagging);
+        }
+        draft.add(draft.step(draft.nextTrigger(Action.FAILOVER), Action.FAILOVER));
+        Action last = draft.oneOf(draft.random.nextBoolean() ? Action.operations() : Action.faults());
+        draft.add(draft.step(draft.nextTrigger(last), last));
+        return draft.plan(draft.anyNodes(), List.of());
+    }
+
+    /** A replacement of voters, and an outage of a region in one of its states. */
+    static Plan outageOfReplacement(Draft draft) {
+        draft.add(draft.step(Trigger.IDLE, draft.upTo(1_000), Action.REPLACE_VOTERS));
+        draft.add(draft.step(Trigger.VOTERS_CHANGING, draft.upTo(400), Action.REGION_OUTAGE));
+        return draft.plan(draft.anyNodes(), List.of());
+    }
+
+    /** A failover, operations in the region that it loses, and one more once the survivors have taken over. */
+    static Plan splitBrain(Draft draft) {
+        List<Action> all = Stream.generate(() -> draft.oneOf(DIVERGING)).limit(3).toList();
+        draft.prepareFor(all);
+        Target lost = draft.oneOf(List.of(Target.DATABASE_LEADER, Target.METADATA_LEADER));
+        draft.add(draft.step(Trigger.IDLE, draft.upTo(1_000), Action.FAILOVER).at(lost).lasting(draft.random.nextInt(2_000, 20_000)));
+        for (Action action : all.subList(0, 2)) {
+            draft.add(draft.step(Trigger.AT_ONCE, 1 + draft.upTo(1_000), action).at(Target.LOST_REGION));
+        }
+        draft.add(draft.step(Trigger.EPOCH_BEGUN, draft.upTo(5_000), all.getLast()));
+        return draft.plan(draft.anyNodes(), List.of());
+    }
+
+    /** A move, a region that falls behind in one of its states, a failover after its switch, and one more step. */
+    static Plan failoverOfMove(Draft draft) {
+        beginMove(draft, List.of());
+        Trigger state = draft.oneOf(List.of(Trigger.KEYS_ARRIVING, Trigger.SOURCE_LEFT));
+        draft.add(draft.step(state, draft.upTo(5), draft.oneOf(LAGS_OF_MOVES))
+                .at(Target.BYSTANDER)
+                .lasting(draft.random.nextInt(5_000, 25_000)));
+        draft.add(draft.step(Trigger.TARGET_SERVING, draft.upTo(8_000), Action.FAILOVER)
+                .at(draft.oneOf(List.of(Target.MOVE_SOURCE, Target.MOVE_SOURCE, Target.TRIGGER)))
+                .lasting(draft.random.nextInt(2_000, 20_000)));
+        Action last = draft.oneOf(draft.random.nextBoolean() ? List.of(Action.MOVE) : Action.faults());
+        draft.add(draft.step(Trigger.EPOCH_BEGUN, draft.random.nextInt(8_000), last).at(Target.ANY));
+        return draft.plan(draft.oneOf(WITH_BYSTANDER), List.of());
+    }
+
+    /** A cluster restore soon after a move's switch, which the archives may or may not have. */
+    static Plan restoreOfMove(Draft draft) {
+        beginMove(draft, List.of(Action.RESTORE_CLUSTER));
+        draft.add(draft.step(Trigger.TARGET_SERVING, draft.random.nextInt(4_000), Action.RESTORE_CLUSTER)
+                .at(draft.oneOf(List.of(Target.MOVE_SOURCE, Target.MOVE_SOURCE, Target.TRIGGER)))
+                .lasting(draft.random.nextInt(2_000, 12_000)));
+        Action last = draft.oneOf(List.of(Action.MOVE, Action.MOVE, Action.PLACE_PREFIX, Action.RELOCATE, Action.FAILOVER));
+        draft.add(draft.step(Trigger.ELECTED, draft.random.nextInt(3_000), last));
+        return draft.plan(draft.anyNodes(), List.of());
+    }
+
+    private static void beginMove(Draft draft, List<Action> later) {
+        Action move = draft.oneOf(List.of(Action.MOVE, Action.MOVE, Action.MOVE, Action.PLACE_PREFIX, Action.RELOCATE, Action.RELOCATE, Action.REBALANCE));
+        draft.prepareFor(Stream.concat(Stream.of(move), later.stream()).toList());
+        draft.add(draft.step(Trigger.IDLE, draft.upTo(1_000), move));
+    }
+}

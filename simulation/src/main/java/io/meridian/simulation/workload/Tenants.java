@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation.workload;
+
+import io.meridian.chaos.client.Answer;
+import io.meridian.chaos.history.Level;
+import io.meridian.chaos.history.Outcome;
+import io.meridian.simulation.check.History;
+import io.meridian.simulation.cluster.Cluster;
+import io.meridian.simulation.cluster.Database;
+import io.meridian.simulation.cluster.Invariant;
+import io.meridian.simulation.operator.Owner;
+import java.net.ConnectException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+
+/** An owner who creates short-lived databases at any node, writes to each, and deletes most of them. */
+final class Tenants {
+    private static final int DATABASES_MAX = 7;
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private final Cluster cluster;
+    private final History history;
+    private final Owner owner;
+    private final List<Database> databases;
+    private final SplittableRandom random;
+    private int created;
+
+    /** @param databases gets the new ones, so that all checks cover them */
+    Tenants(Cluster cluster, History history, Owner owner, List<Database> databases, SplittableRandom random) {
+        this.cluster = cluster;
+        this.history = history;
+        this.owner = owner;
+        this.databases = databases;
+        this.random = random;
+    }
+
+    void createUseAndDelete() {
+        cluster.scheduler().sleep(random.nextInt(1_500));
+        if (created == DATABASES_MAX) {
+            return;
+        }
+        Database database = Database.labelled("tenant" + ++created);
+        databases.add(database);
+        List<String> others = new ArrayList<>(cluster.regions());
+        String home = others.remove(random.nextInt(others.size()));
+        if (owner.create(cluster.anyServing(), database, Map.of("primary_region", home, "read_regions", others)).outcome() != Outcome.OK) {
+            return;
+        }
+        try (Session session = new Session(cluster, history, database, cluster.anyServing(), Level.LINEARIZABLE, TIMEOUT)) {
+            if (session.isHealthy() && session.call("DBSIZE") instanceof Answer.Value(Long keys) && keys > 0) {
+                throw Invariant.REVOCATIONS.violated(session + " is new, and has " + keys + " keys");
+            }
+            appendIfHealthy(session);
+            if (database.exists() && random.nextInt(5) != 0) {
+                var _ = owner.delete(cluster.anyServing(), database);
+                appendIfHealthy(session);
+            }
+        } catch (ConnectException _) {
+            // The node is down, and the database stays empty.
+        }
+    }
+
+    private static void appendIfHealthy(Session session) {
+        if (session.isHealthy()) {
+            session.append(Database.KEYS.getFirst(), false);
+        }
+    }
+}
