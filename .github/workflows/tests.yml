@@ -28,7 +28,7 @@ jobs:
         # The parts of the long suite, as in build/dev; TestCommandTest compares the two lists. The short suite has none.
         part: >-
           ${{ fromJSON((inputs.suite == 'long' || github.event_name == 'schedule')
-          && '["store", "demo", "memory", "large", "cluster", "damage", "kafka", "services", "tools", "console", "cold", "drills", "upgrade", "rehearsal", "chaos-modes", "chaos", "simulation", "fuzz", "copies", "core"]'
+          && '["store", "demo", "memory", "large", "cluster", "damage", "kafka", "services", "tools", "console", "cold", "drills", "upgrade", "rehearsal", "chaos-modes", "chaos", "campaign", "mutants", "simulation", "fuzz", "copies", "core"]'
           || '[""]') }}
     env:
       PART: ${{ matrix.part }}

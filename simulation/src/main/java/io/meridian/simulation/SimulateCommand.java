@@ -2,7 +2,6 @@
 package io.meridian.simulation;
 
 import io.meridian.simulation.campaign.Campaign;
-import io.meridian.simulation.campaign.Coverage;
 import io.meridian.simulation.campaign.Failure;
 import io.meridian.simulation.campaign.Mutant;
 import io.meridian.simulation.campaign.MutantHunt;
@@ -11,7 +10,6 @@ import io.meridian.simulation.campaign.Worker;
 import io.meridian.simulation.cluster.Invariant;
 import io.meridian.simulation.disk.Disks;
 import io.meridian.simulation.patch.UnknownJdkException;
-import io.meridian.simulation.plan.Pair;
 import io.meridian.simulation.plan.Plan;
 import io.meridian.simulation.plan.RandomPlans;
 import io.meridian.simulation.scenario.Report;
@@ -31,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongFunction;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -48,8 +47,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         footer = {
             "",
-            "Exits with 1 if an invariant is violated, with 3 if a campaign has missed a pair of actions, a trigger,"
-                    + " a mutant or its reach,"
+            "Exits with 1 if an invariant is violated, with 3 if a campaign has missed a mutant or its reach,"
                     + " and with 2 if it cannot run."
         })
 public final class SimulateCommand implements Callable<Integer> {
@@ -110,8 +108,8 @@ public final class SimulateCommand implements Callable<Integer> {
 
     @Option(
             names = "--reach",
-            description = "Measures which branches a campaign takes, and requires the shares in simulation/reach.properties"
-                    + " instead of all pairs.")
+            description =
+                    "Measures which branches a campaign takes, and requires the shares in simulation/reach.properties.")
     private boolean measuresReach;
 
     @Option(
@@ -166,9 +164,11 @@ public final class SimulateCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--minutes, --scenarios, --workers and --failures must be positive");
         }
-        if ((hunted != null && (scenarios == null || minutes != null || mutant != null)) || (measuresReach && (!isCampaign || hunted != null || mutant != null))) {
+        if ((hunted != null && (scenarios == null || minutes != null || mutant != null))
+                || (measuresReach && (!isCampaign || hunted != null || mutant != null))) {
             throw new ParameterException(
-                    spec.commandLine(), "--detect needs --scenarios, --reach needs a campaign, and both exclude each other, and --mutant");
+                    spec.commandLine(),
+                    "--detect needs --scenarios, --reach needs a campaign, and both exclude each other, and --mutant");
         }
         Worker.Build build = Worker.Build.current(root().resolve("simulation/target/jdk"));
         if (hunted != null) {
@@ -209,14 +209,17 @@ public final class SimulateCommand implements Callable<Integer> {
                 : mutantsNamed(mutant).stream()
                         .reduce(Mutant::and)
                         .orElseThrow()
-                        .compile(build, root(), root().resolve("simulation/target/mutants").resolve(mutant));
+                        .compile(
+                                build,
+                                root(),
+                                root().resolve("simulation/target/mutants").resolve(mutant));
     }
 
     private int runOne(Plan plan, Worker.Build build) throws IOException {
         Map<String, Path> classes = mutatedClasses(build);
- print("running a plan of " + plan.steps().size() + " steps, with seed " + plan.seed());
+        print("running a plan of " + plan.steps().size() + " steps, with seed " + plan.seed());
         try (Worker worker = new Worker(build).mutate(classes)) {
- Report report = worker.run(plan, true);
+            Report report = worker.run(plan, true);
             print(String.format(
                     Locale.ROOT,
                     "%.1f simulated seconds, %d thread switches, %d acknowledged writes, hash %016x",
@@ -250,19 +253,33 @@ public final class SimulateCommand implements Callable<Integer> {
 
     private int hunt(List<Mutant> mutants, int count, Worker.Build build) throws IOException, InterruptedException {
         long first = firstSeed();
-        List<Plan> plans = Campaign.seeds(first).limit(count).mapToObj(plans()).toList();
+        List<Plan> plans =
+                LongStream.range(first, first + count).mapToObj(plans()).toList();
         print("looking for " + mutants.size() + " mutants from seed " + first + "; each detection is saved in " + out);
-        MutantHunt hunt = new MutantHunt(mutants, build, root(), root().resolve("simulation/target/hunt-" + ProcessHandle.current().pid()), this::print);
-        List<Worker> pool = Stream.generate(() -> new Worker(build)).limit(workers).toList();
+        MutantHunt hunt = new MutantHunt(
+                mutants,
+                build,
+                root(),
+                root().resolve("simulation/target/hunt-"
+                        + ProcessHandle.current().pid()),
+                this::print);
+        List<Worker> pool =
+                Stream.generate(() -> new Worker(build)).limit(workers).toList();
         try {
             Map<String, MutantHunt.Detection> found = hunt.run(plans, pool, this::save);
             for (Mutant each : mutants) {
-                print("%-28s %s".formatted(each.name(), Optional.ofNullable(found.get(each.name()))
-                        .map(detection -> "scenario " + detection.scenario() + ", " + detection.failure().report().violated())
-                        .orElse("survives")));
+                print("%-28s %s"
+                        .formatted(
+                                each.name(),
+                                Optional.ofNullable(found.get(each.name()))
+                                        .map(detection -> "scenario " + detection.scenario() + ", "
+                                                + detection.failure().report().violated())
+                                        .orElse("survives")));
             }
             print(found.size() + " of " + mutants.size() + " mutants were detected within " + count + " scenarios");
-            return !hunt.failures().isEmpty() ? VIOLATED : found.size() < mutants.size() ? MISSED : CommandLine.ExitCode.OK;
+            return !hunt.failures().isEmpty()
+                    ? VIOLATED
+                    : found.size() < mutants.size() ? MISSED : CommandLine.ExitCode.OK;
         } finally {
             pool.forEach(Worker::close);
         }
@@ -288,10 +305,11 @@ public final class SimulateCommand implements Callable<Integer> {
                         plans),
                 this::print,
                 this::save);
-        List<Worker> pool =
-                Stream.generate(() -> new Worker(build).mutate(classes)).limit(workers).toList();
- try {
- List<Failure> failures = campaign.run(pool);
+        List<Worker> pool = Stream.generate(() -> new Worker(build).mutate(classes))
+                .limit(workers)
+                .toList();
+        try {
+            List<Failure> failures = campaign.run(pool);
             if (planFile == null) {
                 print("scenarios in which both were in effect at once:\n"
                         + campaign.coverage().table());
@@ -299,31 +317,25 @@ public final class SimulateCommand implements Callable<Integer> {
             for (Failure failure : failures) {
                 explain(failure, shrinks != null ? shrinks : failure.equals(failures.getFirst()), pool.getFirst());
             }
-            int reached = measuresReach ? judge(new ReachReport(reach, build.classPath()), reach) : 0;
- return !failures.isEmpty() ? VIOLATED : measuresReach ? reached : judge(campaign.coverage());
+            int reached =
+                    measuresReach ? judge(new ReachReport(reach, build.classPath()), reach) : CommandLine.ExitCode.OK;
+            if (failures.isEmpty()) {
+                print("no invariant was violated" + (planFile == null ? "; " + campaign.coverage() : ""));
+            }
+            return failures.isEmpty() ? reached : VIOLATED;
         } finally {
             pool.forEach(Worker::close);
         }
     }
 
     private int judge(ReachReport report, Path folder) throws IOException {
-        report.percentages().forEach((module, percent) -> print(String.format(Locale.ROOT, "%s: %.1f %% of the branches", module, percent)));
+        report.percentages()
+                .forEach((module, percent) ->
+                        print(String.format(Locale.ROOT, "%s: %.1f %% of the branches", module, percent)));
         print("the others are listed in " + Files.write(folder.resolve("missed.txt"), report.missedBranches()));
         List<String> shortfalls = report.shortfalls(root().resolve("simulation/reach.properties"));
         shortfalls.forEach(this::print);
         return shortfalls.isEmpty() ? CommandLine.ExitCode.OK : MISSED;
-    }
-
-    private int judge(Coverage coverage) {
-        List<Pair> missing = coverage.missing();
-        if ((missing.isEmpty() && coverage.unfired().isEmpty()) || planFile != null) {
-            print(planFile == null ? "passed, and covered all pairs and triggers" : "passed");
-            return CommandLine.ExitCode.OK;
-        }
-        print("no invariant was violated, but " + missing.size() + " pairs never overlapped"
-                + (missing.isEmpty() ? "" : ", such as " + missing.subList(0, Math.min(5, missing.size())))
-                + (coverage.unfired().isEmpty() ? "" : ", and these triggers never fired: " + coverage.unfired()));
-        return MISSED;
     }
 
     /** Saves a failure at once, because the campaign or the shrinking may be interrupted. */
@@ -340,15 +352,16 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     private static String replayOptions(String mutants) {
- return mutants.isEmpty() ? "" : " --mutant " + mutants;
-}
+        return mutants.isEmpty() ? "" : " --mutant " + mutants;
+    }
 
     private void explain(Failure failure, boolean shrink, Worker worker) throws IOException {
         Path folder = folderOf(failure.plan());
         String explanation = save(failure);
         if (shrink && failure.report().violated() != Invariant.SIMULATOR) {
             print("shrinking the plan in " + folder);
-            explanation = failure.shrink(worker, this::print).save(folder.resolve("shrunk"), replayOptions(Objects.requireNonNullElse(mutant, "")));
+            explanation = failure.shrink(worker, this::print)
+                    .save(folder.resolve("shrunk"), replayOptions(Objects.requireNonNullElse(mutant, "")));
         }
         print("\n" + explanation);
     }

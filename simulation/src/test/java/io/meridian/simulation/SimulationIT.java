@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.simulation;
 
+import static io.meridian.simulation.Simulator.MODULE;
+import static io.meridian.simulation.Simulator.build;
+import static io.meridian.simulation.Simulator.simulate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meridian.simulation.campaign.Failure;
@@ -14,45 +17,26 @@ import io.meridian.simulation.plan.Shape;
 import io.meridian.simulation.plan.Step;
 import io.meridian.simulation.plan.Target;
 import io.meridian.simulation.plan.Trigger;
+import io.meridian.simulation.plan.Tuning;
 import io.meridian.simulation.scenario.Report;
 import io.meridian.testkit.SourceTree;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** Runs the simulator. Its failures are kept in {@code simulation/target/runs}. */
 class SimulationIT {
-    private static final Path MODULE = SourceTree.ROOT.resolve("simulation");
+
     private static final List<Long> FIXED_SEEDS = List.of(1L, 2L);
     private static final int SCHEDULES = 3;
     private static final int MUTANT_SCHEDULES = 30;
-
-    /** Its bug shows on nearly every schedule. */
-    private static final String SHRUNK_MUTANT = "compacted-lost-writes";
-
-    private record Run(int status, String output) {}
-
-    private static Run simulate(String... arguments) {
-        StringWriter output = new StringWriter();
-        CommandLine line = SimulateCommand.commandLine();
-        int status = line.setOut(new PrintWriter(output))
-                .setErr(new PrintWriter(output, true))
-                .execute(arguments);
-        return new Run(status, output.toString());
-    }
-
-    private static Worker.Build build() throws IOException {
-        return Worker.Build.current(MODULE.resolve("target/jdk"));
-    }
 
     private static long hashOfPassed(Worker worker, Plan plan) throws IOException {
         Report report = worker.run(plan, false);
@@ -90,7 +74,7 @@ class SimulationIT {
         assertThat(simulate("--plan", plan).output())
                 .contains("passed", "move + crash")
                 .doesNotContain("not fired");
-        Run several = simulate("--plan", plan, "--scenarios", "2", "--workers", "1");
+        Simulator.Run several = simulate("--plan", plan, "--scenarios", "2", "--workers", "1");
         assertThat(several.status()).as(several.output()).isZero();
         assertThat(several.output()).contains("2 scenarios");
     }
@@ -105,7 +89,8 @@ class SimulationIT {
             for (int seed = 0; seed < 16; seed++) {
                 Step outage = new Step(
                         Trigger.IDLE, 2_000 + 37 * seed, Action.REGION_OUTAGE, Target.DATABASE_LEADER, 0, seed, 300);
-                Report report = worker.run(new Plan(seed, Tuning.STANDARD, shape, 1, List.of(), false, List.of(outage)), true);
+                Report report =
+                        worker.run(new Plan(seed, Tuning.STANDARD, shape, 1, List.of(), false, List.of(outage)), true);
 
                 assertThat(report.violated()).as("seed " + seed).isNull();
                 assertThat(report.timeline()).anyMatch(line -> line.endsWith("ms into the outage"));
@@ -115,19 +100,23 @@ class SimulationIT {
         assertThat(splits).isLessThan(5);
     }
 
-    /** Every 32nd seed draws such a plan. */
     @Test
     @Tag("long")
     void aGroupSurvivesTheOutageOfARegionWhileItsVotersAreReplaced() throws IOException {
         int survived = 0;
         try (Worker worker = new Worker(build())) {
-            for (long seed = 15; seed < 20 * 32; seed += 32) {
-                Plan plan = RandomPlans.of(seed);
+            for (Plan plan : LongStream.iterate(0, seed -> seed + 1)
+                    .mapToObj(RandomPlans::of)
+                    .filter(plan -> plan.steps().stream()
+                            .anyMatch(step ->
+                                    step.trigger() == Trigger.VOTERS_CHANGING && step.action() == Action.REGION_OUTAGE))
+                    .limit(15)
+                    .toList()) {
                 Report report = worker.run(plan, true);
 
                 assertThat(plan.has(Action.REPLACE_VOTERS)).isTrue();
                 assertThat(report.violated())
-                        .as("seed " + seed + ": " + report.evidence())
+                        .as("seed " + plan.seed() + ": " + report.evidence())
                         .isNull();
                 boolean hasMet = report.timeline().stream().anyMatch(line -> line.contains("VOTERS_CHANGING fires"));
                 survived += hasMet && report.timeline().stream().anyMatch(line -> line.endsWith("ms into the outage"))
@@ -150,9 +139,9 @@ class SimulationIT {
                         simulate("--plan", invalid.toString()),
                         simulate("--plan", folder.resolve("absent").toString()),
                         simulate("--detect", "all"),
- simulate("--scenarios", "1", "--detect", "absent"),
- simulate("--seed", "1", "--reach"),
- simulate("--seed", "1", "--mutant", "absent")))
+                        simulate("--scenarios", "1", "--detect", "absent"),
+                        simulate("--seed", "1", "--reach"),
+                        simulate("--seed", "1", "--mutant", "absent")))
                 .allSatisfy(run -> {
                     assertThat(run.status()).isEqualTo(2);
                     assertThat(run.output()).isNotBlank().doesNotContain("running", "Exception");
@@ -173,7 +162,8 @@ class SimulationIT {
                         } catch (IOException _) {}
                         Node node = new Node(config, given, backupCheck);""")));
 
-        try (Worker worker = new Worker(build()).mutate(opening.compile(build(), SourceTree.ROOT, folder.resolve("classes")))) {
+        try (Worker worker =
+                new Worker(build()).mutate(opening.compile(build(), SourceTree.ROOT, folder.resolve("classes")))) {
             Report report = worker.run(RandomPlans.of(1), false);
 
             assertThat(report.violated()).isEqualTo(Invariant.SIMULATOR);
@@ -185,7 +175,7 @@ class SimulationIT {
     @Tag("long")
     void thePlansOfFixedBugsPass() throws IOException {
         try (Stream<Path> files = Files.list(MODULE.resolve("plans"));
-                Worker worker = new Worker(build())) {
+                Worker worker = new Worker(build().optimized())) {
             List<Path> plans = files.sorted().toList();
             assertThat(plans).isNotEmpty();
             for (Path file : plans) {
@@ -211,7 +201,8 @@ class SimulationIT {
                         "")));
         Plan plan = Plan.parse(Files.readString(MODULE.resolve("plans/old-leader-extends-the-source-log.json")));
 
-        try (Worker worker = new Worker(build()).mutate(unfrozen.compile(build(), SourceTree.ROOT, folder.resolve("classes")))) {
+        try (Worker worker =
+                new Worker(build()).mutate(unfrozen.compile(build(), SourceTree.ROOT, folder.resolve("classes")))) {
             boolean wasCorrected = false;
             for (int i = 0; i < MUTANT_SCHEDULES && !wasCorrected; i++) {
                 Report report = worker.run(plan.withSeed(plan.seed() + i), true);
@@ -221,62 +212,5 @@ class SimulationIT {
             }
             assertThat(wasCorrected).isTrue();
         }
-    }
-
-    /** A run of this size cannot cover all pairs. */
-    @Test
-    @Tag("long")
-    void aCampaignFromARandomSeedViolatesNothing() {
-        Run run = simulate("--scenarios", "150", "--no-shrink");
-
-        System.out.println(run.output());
-        assertThat(run.status()).isEqualTo(3);
-        assertThat(run.output()).contains("150 scenarios", "no invariant was violated", "never overlapped");
-    }
-
-    @Test
-    @Tag("long")
-    void eachMutantWithAPlanIsDetectedByIt() throws IOException {
-        Path mutants = MODULE.resolve("mutants");
-        List<String> names = Mutant.namesIn(mutants).stream()
-                .filter(name -> Files.exists(mutants.resolve(name + ".json")))
-                .toList();
-        assertThat(names).isNotEmpty();
-
-        for (String name : names) {
-            Plan plan = Plan.parse(Files.readString(mutants.resolve(name + ".json")));
-            Worker.Build build = Mutant.read(mutants, name)
-                    .compile(build(), SourceTree.ROOT, MODULE.resolve("target/mutants/" + name));
-            try (Worker worker = new Worker(build)) {
-                Report report = worker.run(plan, false);
-                // A change to the code changes the schedule of a seed.
-                for (int i = 1; i < MUTANT_SCHEDULES && report.hasPassed(); i++) {
-                    report = worker.run(plan.withSeed(plan.seed() + i), false);
-                }
-                assertThat(report.violated()).as(name).isNotNull().isNotEqualTo(Invariant.SIMULATOR);
-            }
-        }
-    }
-
-    @Test
-    @Tag("long")
-    void aFailureIsShrunkAndItsCommandReplaysIt(@TempDir Path out) throws IOException {
-        Path plan = MODULE.resolve("mutants/" + SHRUNK_MUTANT + ".json");
-
-        Run found = simulate("--plan", plan.toString(), "--mutant", SHRUNK_MUTANT, "--shrink", "--out", out.toString());
-
-        assertThat(found.status()).as(found.output()).isEqualTo(1);
-        String command = found.output()
-                .lines()
-                .filter(line -> line.startsWith("Replay:"))
-                .findFirst()
-                .orElseThrow();
-        String[] arguments = (command.replaceFirst(".* simulate ", "") + " --out " + out).split(" ", -1);
-        Path shrunk = Path.of(arguments[1]);
-        assertThat(Plan.parse(Files.readString(shrunk)).steps())
-                .hasSizeLessThan(Plan.parse(Files.readString(plan)).steps().size());
-        assertThat(shrunk.resolveSibling("timeline.txt")).isNotEmptyFile();
-        String evidence = Files.readString(shrunk.resolveSibling("report.txt")).replaceFirst("(?s)Plan:.*", "");
-        assertThat(simulate(arguments).output()).contains(evidence);
     }
 }

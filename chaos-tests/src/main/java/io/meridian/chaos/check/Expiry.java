@@ -43,8 +43,8 @@ public final class Expiry {
                 .forEach(read -> reads.computeIfAbsent(read.key(), _ -> new ArrayList<>())
                         .add(read));
         List<Verdict> verdicts = new ArrayList<>();
-        writes.forEach(
-                (key, write) -> check(write, reads.getOrDefault(key, List.of()), tolerance).ifPresent(verdicts::add));
+        writes.forEach((key, write) ->
+                check(write, reads.getOrDefault(key, List.of()), tolerance).ifPresent(verdicts::add));
         long found = reads.values().stream()
                 .flatMap(List::stream)
                 .filter(Expiry::isFound)
@@ -88,7 +88,8 @@ public final class Expiry {
                     return broken("reappeared after it had expired", write, earlierMiss.get(), read);
                 }
             } else if (mustFollow(write, read) || wasFoundBefore(reads, read)) {
-                if (read.returnNanos() < earliestExpiry(write) - tolerance.early().toNanos()) {
+                if (read.returnNanos()
+                        < earliestExpiry(write) - tolerance.early().toNanos()) {
                     return broken("expired early", write, read);
                 }
                 misses.add(read);

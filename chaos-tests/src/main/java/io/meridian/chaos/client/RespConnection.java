@@ -38,7 +38,8 @@ public final class RespConnection implements AutoCloseable {
      * @param timeout applies to connecting and to each reply
      */
     public static RespConnection open(Address address, String token, Duration timeout) {
-        return new RespConnection(new Connection(new HostAndPort(address.host(), address.port()), config(token, timeout)));
+        return new RespConnection(
+                new Connection(new HostAndPort(address.host(), address.port()), config(token, timeout)));
     }
 
     /** The same, on a socket that the caller provides. */

@@ -29,7 +29,10 @@ public record ClusterConnector(Cluster cluster, boolean isRedis) implements Conn
     @Override
     public Map<String, List<String>> regions() {
         Map<String, List<String>> regions = new LinkedHashMap<>();
-        cluster.layout().regions().keySet().forEach(region -> regions.put(region, cluster.layout().nodesOf(region)));
+        cluster.layout()
+                .regions()
+                .keySet()
+                .forEach(region -> regions.put(region, cluster.layout().nodesOf(region)));
         return regions;
     }
 

@@ -33,7 +33,8 @@ final class ExpiringKeys implements Activity {
         long millis = random.nextLong(TTL_MILLIS_MIN, TTL_MILLIS_MAX);
         String value = session.uniqueValue();
         ActiveKey next = new ActiveKey(
-                session.key("ending:" + value), System.nanoTime() + Duration.ofMillis(millis).toNanos() + READ_AFTER_EXPIRY_NANOS);
+                session.key("ending:" + value),
+                System.nanoTime() + Duration.ofMillis(millis).toNanos() + READ_AFTER_EXPIRY_NANOS);
         if (active.compareAndSet(slot, now, next)) {
             session.pipeline(List.of(
                     new RoamingSession.Step(new Call.SetWithTtl(value, millis, random.nextBoolean()), next.key())));

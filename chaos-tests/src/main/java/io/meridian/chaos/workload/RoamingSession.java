@@ -79,7 +79,7 @@ final class RoamingSession {
             int process,
             String region,
             String prefix,
- Connector connector,
+            Connector connector,
             Recorder recorder,
             Duration timeout,
             Random random) {

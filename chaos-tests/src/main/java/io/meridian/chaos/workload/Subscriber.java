@@ -51,7 +51,7 @@ final class Subscriber {
             int process,
             List<String> nodes,
             String prefix,
- Connector connector,
+            Connector connector,
             Recorder recorder,
             Duration replyTimeout,
             Random random,
@@ -70,8 +70,7 @@ final class Subscriber {
     void run() throws InterruptedException {
         while (!stop.await(RECONNECT_MILLIS, TimeUnit.MILLISECONDS) && !recorder.isFull()) {
             String node = nodes.get(random.nextInt(nodes.size()));
-            try (RespConnection opened =
-                    connector.openResp(node, IDLE_TIMEOUT)) {
+            try (RespConnection opened = connector.openResp(node, IDLE_TIMEOUT)) {
                 messages = opened;
                 listen(opened, node);
             } catch (JedisException lost) {

@@ -36,9 +36,22 @@ public final class Workload {
      * @param prefix of all keys and channels, so that several workloads can share a database
      */
     public record Settings(
-            long seed, int clientsPerRegion, Duration pauseMax, Duration replyTimeout, int activeKeys, int usesPerKey, String prefix, Set<Usage> usages) {
+            long seed,
+            int clientsPerRegion,
+            Duration pauseMax,
+            Duration replyTimeout,
+            int activeKeys,
+            int usesPerKey,
+            String prefix,
+            Set<Usage> usages) {
         /** With all usages, and no prefix. */
-        public Settings(long seed, int clientsPerRegion, Duration pauseMax, Duration replyTimeout, int activeKeys, int usesPerKey) {
+        public Settings(
+                long seed,
+                int clientsPerRegion,
+                Duration pauseMax,
+                Duration replyTimeout,
+                int activeKeys,
+                int usesPerKey) {
             this(seed, clientsPerRegion, pauseMax, replyTimeout, activeKeys, usesPerKey, "", Set.of(Usage.values()));
         }
         /** The reply timeout of the other half of the clients. */
@@ -49,7 +62,14 @@ public final class Workload {
         /** Multiplies the clients' pauses. */
         public Settings slowedDown(int factor) {
             return new Settings(
-                    seed, clientsPerRegion, pauseMax.multipliedBy(factor), replyTimeout, activeKeys, usesPerKey, prefix, usages);
+                    seed,
+                    clientsPerRegion,
+                    pauseMax.multipliedBy(factor),
+                    replyTimeout,
+                    activeKeys,
+                    usesPerKey,
+                    prefix,
+                    usages);
         }
 
         public static Settings standard(long seed) {
@@ -155,8 +175,8 @@ public final class Workload {
 
     private void add(String region, List<Activity> activities, Duration replyTimeout) {
         int process = threads.size();
-        RoamingSession session =
-                new RoamingSession(process, region, settings.prefix(), connector, recorder, replyTimeout, random(process));
+        RoamingSession session = new RoamingSession(
+                process, region, settings.prefix(), connector, recorder, replyTimeout, random(process));
         WorkloadClient client = new WorkloadClient(session, activities, recorder, settings.pauseMax(), stop);
         clients.add(client);
         addThread(client::run);

@@ -3,7 +3,6 @@ package io.meridian.simulation.campaign;
 
 import io.meridian.simulation.plan.Pair;
 import io.meridian.simulation.plan.Plan;
-import io.meridian.simulation.plan.RandomPlans;
 import io.meridian.simulation.scenario.Report;
 import java.io.IOException;
 import java.time.Duration;
@@ -17,9 +16,8 @@ import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
-import java.util.stream.LongStream;
 
-/** Runs the random plans of increasing seeds on several workers. */
+/** Runs the random plans of consecutive seeds on several workers. */
 public final class Campaign {
     /** One scenario in this many runs again in a new order, or on another worker, to detect nondeterminism. */
     private static final int SCENARIOS_PER_REPEAT = 20;
@@ -35,8 +33,7 @@ public final class Campaign {
     private final Queue<Job> repeats = new ArrayDeque<>();
     private final long startedNanos = System.nanoTime();
     private long reportedNanos = startedNanos;
-    private long lastOdd;
-    private long lastEven;
+
     private int started;
     private int finished;
     private double simulatedSeconds;
@@ -56,8 +53,7 @@ public final class Campaign {
     public Campaign(Settings settings, Consumer<String> progress, Consumer<Failure> onFailure) {
         this.onFailure = onFailure;
         this.settings = settings;
-        this.lastOdd = (settings.firstSeed() | 1) - 2;
-        this.lastEven = ((settings.firstSeed() + 1) & ~1L) - 2;
+
         this.progress = progress;
     }
 
@@ -85,30 +81,7 @@ public final class Campaign {
         }
         return started == settings.scenariosMax()
                 ? Optional.empty()
-                : Optional.of(new Job(settings.plans().apply(nextSeed()), OptionalLong.empty()));
-    }
-
-    /** The seeds with which a campaign begins, as long as it skips none. */
-    public static LongStream seeds(long first) {
-        return LongStream.iterate(0, n -> n + 1)
-                .map(n -> n % 3 == 2 ? ((first + 1) & ~1L) + n / 3 * 2 : (first | 1) + (n - n / 3) * 2);
-    }
-
-    /**
-     * Takes two odd seeds, then an even one. It skips an even one whose pair has overlapped, unless so few are missing
-     * that they would take a third of all scenarios.
-     */
-    private long nextSeed() {
-        if (++started % 3 != 0) {
-            lastOdd += 2;
-            return lastOdd;
-        }
-        List<Pair> missing = coverage.missing();
-        boolean skips = started / 3 % FEW_PAIRS < missing.size();
-        do {
-            lastEven += 2;
-        } while (skips && !missing.contains(RandomPlans.pairOf(lastEven).orElseThrow()));
-        return lastEven;
+                : Optional.of(new Job(settings.plans().apply(settings.firstSeed() + started++), OptionalLong.empty()));
     }
 
     private synchronized void finish(Job job, Report report) {

@@ -17,8 +17,10 @@ public final class Coverage {
 
     private final Set<Trigger> unfired = EnumSet.complementOf(EnumSet.of(Trigger.AT_ONCE, Trigger.IDLE));
 
-    public List<Trigger> unfired() {
-        return List.copyOf(unfired);
+    @Override
+    public String toString() {
+        return missing().size() + " pairs never overlapped"
+                + (unfired.isEmpty() ? "" : ", and these triggers never fired: " + unfired);
     }
 
     void add(Report report) {

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  * Finds, for each of many mutants, the first plan of a campaign that detects it.
  *
  * <p>A campaign for each would take hours. Each plan therefore runs with as many undetected mutants as fit together,
- * and a failure is narrowed down by halves. A mutant counts as detected only if the plan fails with it alone, and passes
- * without any. That may miss a detection that a campaign of its own would have made, but never invents one.
+ * and a failure is narrowed down by halves. A mutant counts as detected only if the plan fails with it alone, and
+ * passes without any. That may miss a detection that a campaign of its own would have made.
  */
 public final class MutantHunt {
     private final Worker.Build build;
@@ -93,7 +93,10 @@ public final class MutantHunt {
 
     private boolean fits(List<Mutant> batch, Mutant mutant) throws IOException {
         try {
-            var _ = Stream.concat(batch.stream(), Stream.of(mutant)).reduce(Mutant::and).orElseThrow().applyTo(root);
+            var _ = Stream.concat(batch.stream(), Stream.of(mutant))
+                    .reduce(Mutant::and)
+                    .orElseThrow()
+                    .applyTo(root);
             return true;
         } catch (IllegalArgumentException _) {
             return false;
@@ -106,36 +109,37 @@ public final class MutantHunt {
         if (report.hasPassed()) {
             return;
         }
-        Report original = run(plan, List.of(), worker);
-        if (original.hasPassed()) {
-            narrow(scenario, new Failure(plan, report), batch, worker, onFailure);
+        List<Mutant> suspects = batch;
+        while (suspects.size() > 1) {
+            List<Mutant> half = suspects.subList(0, suspects.size() / 2);
+            report = run(plan, half, worker);
+            suspects = report.hasPassed() ? suspects.subList(half.size(), suspects.size()) : half;
+        }
+        Failure failure = new Failure(plan, report.hasPassed() ? run(plan, suspects, worker) : report);
+        if (failure.report().hasPassed()) {
+            progress.accept("seed " + plan.seed() + " fails only with several mutants");
         } else {
-            progress.accept("seed " + plan.seed() + " violates " + original.violated() + " without any mutant");
-            onFailure.accept("", new Failure(plan, original));
-            synchronized (this) {
-                withoutMutants.add(new Failure(plan, original));
-            }
+            record(scenario, failure, suspects, new Failure(plan, run(plan, List.of(), worker)), onFailure);
         }
     }
 
-    private void narrow(int scenario, Failure failure, List<Mutant> batch, Worker worker, BiConsumer<String, Failure> onFailure)
-            throws IOException {
-        if (batch.size() > 1) {
-            for (List<Mutant> half : List.of(batch.subList(0, batch.size() / 2), batch.subList(batch.size() / 2, batch.size()))) {
-                List<Mutant> left = half.stream().filter(undetected::contains).toList();
-                Report report = left.isEmpty() ? null : run(failure.plan(), left, worker);
-                if (report != null && !report.hasPassed()) {
-                    narrow(scenario, new Failure(failure.plan(), report), left, worker, onFailure);
-                }
-            }
-        } else if (failure.report().violated() != Invariant.SIMULATOR && undetected.removeAll(batch)) {
-            String name = batch.getFirst().name();
+    private synchronized void record(
+            int scenario,
+            Failure failure,
+            List<Mutant> mutant,
+            Failure original,
+            BiConsumer<String, Failure> onFailure) {
+        long seed = failure.plan().seed();
+        if (!original.report().hasPassed()) {
+            progress.accept("seed " + seed + " violates " + original.report().violated() + " without any mutant");
+            onFailure.accept("", original);
+            withoutMutants.add(original);
+        } else if (failure.report().violated() != Invariant.SIMULATOR && undetected.removeAll(mutant)) {
+            String name = mutant.getFirst().name();
             progress.accept("scenario %d, seed %d detects %s as %s"
-                    .formatted(scenario, failure.plan().seed(), name, failure.report().violated()));
+                    .formatted(scenario, seed, name, failure.report().violated()));
             onFailure.accept(name, failure);
-            synchronized (this) {
-                detections.put(name, new Detection(scenario, failure));
-            }
+            detections.put(name, new Detection(scenario, failure));
         }
     }
 

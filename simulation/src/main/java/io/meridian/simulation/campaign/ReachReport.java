@@ -37,7 +37,8 @@ public final class ReachReport {
         }
         for (Map.Entry<String, String> module : Reach.MODULES.entrySet()) {
             CoverageBuilder coverage = new CoverageBuilder();
-            Pattern location = Pattern.compile(".*(meridian-%1$s-[^/]*jar|/%1$s/target/classes)".formatted(module.getKey()));
+            Pattern location =
+                    Pattern.compile(".*(meridian-%1$s-[^/]*jar|/%1$s/target/classes)".formatted(module.getKey()));
             Path classes = classPath.stream()
                     .filter(entry -> location.matcher(entry.toString()).matches())
                     .findFirst()
@@ -56,7 +57,10 @@ public final class ReachReport {
     }
 
     private static int count(List<ISourceFileCoverage> files, ToIntFunction<ICounter> part) {
-        return files.stream().map(ISourceFileCoverage::getBranchCounter).mapToInt(part).sum();
+        return files.stream()
+                .map(ISourceFileCoverage::getBranchCounter)
+                .mapToInt(part)
+                .sum();
     }
 
     /** The modules whose share is below that in a properties file, in words. */
@@ -67,8 +71,13 @@ public final class ReachReport {
         }
         return percentages().entrySet().stream()
                 .filter(module -> module.getValue() < Double.parseDouble(least.getProperty(module.getKey(), "100")))
-                .map(module -> String.format(Locale.ROOT, "%s has reached %.1f %% of its branches, and %s requires %s %%",
-                        module.getKey(), module.getValue(), floors, least.getProperty(module.getKey(), "100")))
+                .map(module -> String.format(
+                        Locale.ROOT,
+                        "%s has reached %.1f %% of its branches, and %s requires %s %%",
+                        module.getKey(),
+                        module.getValue(),
+                        floors,
+                        least.getProperty(module.getKey(), "100")))
                 .toList();
     }
 
@@ -77,7 +86,8 @@ public final class ReachReport {
         return sources.values().stream()
                 .flatMap(List::stream)
                 .filter(file -> file.getBranchCounter().getMissedCount() > 0)
-                .sorted(Comparator.comparingInt((ISourceFileCoverage file) -> -file.getBranchCounter().getMissedCount())
+                .sorted(Comparator.comparingInt((ISourceFileCoverage file) ->
+                                -file.getBranchCounter().getMissedCount())
                         .thenComparing(ISourceFileCoverage::getName))
                 .map(file -> "%d of %d\t%s/%s\t%s"
                         .formatted(
@@ -86,7 +96,10 @@ public final class ReachReport {
                                 file.getPackageName(),
                                 file.getName(),
                                 IntStream.rangeClosed(file.getFirstLine(), file.getLastLine())
-                                        .filter(line -> file.getLine(line).getBranchCounter().getMissedCount() > 0)
+                                        .filter(line -> file.getLine(line)
+                                                        .getBranchCounter()
+                                                        .getMissedCount()
+                                                > 0)
                                         .mapToObj(Integer::toString)
                                         .collect(Collectors.joining(" "))))
                 .toList();

@@ -49,7 +49,8 @@ public final class Worker implements AutoCloseable {
             --add-exports=java.base/io.meridian.simulation.hooks=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED
             --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djdk.trackAllThreads=false
             -Duser.timezone=UTC -Duser.language=en -Duser.country=US -Djava.net.preferIPv4Stack=true
-            -Dcom.google.protobuf.use_unsafe_pre22_gencode=true -ea:io.meridian... -XX:+AllowRedefinitionToAddDeleteMethods
+            -Dcom.google.protobuf.use_unsafe_pre22_gencode=true
+            -ea:io.meridian... -XX:+AllowRedefinitionToAddDeleteMethods
             -Djraft.byte_buf.size=1048576 -Djraft.max_collector_size_per_thread=4
             -Dio.netty.transport.noNative=true -Dio.netty.noKeySetOptimization=true -Dio.netty.allocator.type=unpooled
             -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false -Dio.netty.recycler.maxCapacityPerThread=0
@@ -208,7 +209,7 @@ public final class Worker implements AutoCloseable {
 
     /** Runs a scenario. If the JVM dies, the report blames the simulator. */
     public Report run(Plan plan, boolean keepsTimeline) throws IOException {
-        
+
         if (jvm != null && jvm.scenarios == SCENARIOS_PER_JVM) {
             close();
         }

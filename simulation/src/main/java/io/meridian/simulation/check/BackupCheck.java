@@ -24,18 +24,22 @@ import java.util.function.Function;
  *
  * @param expectsContinuity whether nothing has happened that may leave a gap in the archive, or confuse its times
  */
-public record BackupCheck(Cluster cluster, boolean expectsContinuity) {
+public record BackupCheck(Cluster cluster, boolean expectsContinuity, boolean hasMoves) {
     private record Listed(String group, String id, Instant from, long lastIndex, String problem) {}
 
     public void requireAll() {
         List<Listed> all = list();
         for (Listed backup : all) {
-            boolean isNewest = backup.equals(ofGroup(all, backup.group()).getLast());
-            // The archive after an older backup is the same as that after the oldest.
-            boolean isOldest = backup.equals(ofGroup(all, backup.group()).getFirst());
-            Outcome outcome = restore(backup, isOldest || isNewest ? OptionalLong.of(backup.lastIndex()) : OptionalLong.empty());
+            // The archive after a later backup is a part of that after the oldest.
+            boolean withArchive = backup.equals(ofGroup(all, backup.group()).getFirst());
+            Outcome outcome = restore(backup, withArchive ? OptionalLong.of(backup.lastIndex()) : OptionalLong.empty());
+            // The records that a move has brought are in another group's backups.
+            if (withArchive && hasMoves && outcome.text().contains("lack records")) {
+                outcome = restore(backup, OptionalLong.empty());
+            }
             // The retention may have deleted it meanwhile.
-            if (outcome.state() != Outcome.State.DONE && list().stream().anyMatch(now -> now.id().equals(backup.id()))) {
+            if (outcome.state() != Outcome.State.DONE
+                    && list().stream().anyMatch(now -> now.id().equals(backup.id()))) {
                 throw Invariant.RESTORES.violated(backup + " cannot be restored: " + outcome.text());
             }
         }
@@ -52,7 +56,8 @@ public record BackupCheck(Cluster cluster, boolean expectsContinuity) {
     private void requireRetention(List<Listed> all) {
         List<Listed> backups = ofGroup(all, cluster.regions().getFirst() + "/0");
         Instant horizon = Instant.now().minus(Configuration.RETENTION);
-        if (cluster.configuration().hasShortRetention() && backups.stream().allMatch(backup -> backup.from().isAfter(horizon))) {
+        if (cluster.configuration().hasShortRetention()
+                && backups.stream().allMatch(backup -> backup.from().isAfter(horizon))) {
             throw Invariant.RESTORES.violated("no backup is from before " + horizon + ": " + backups);
         }
         if (backups.stream().anyMatch(backup -> backup.problem().contains("a gap follows"))) {

@@ -6,6 +6,7 @@ import io.meridian.simulation.cluster.Cluster;
 import io.meridian.simulation.cluster.Database;
 import io.meridian.simulation.cluster.Invariant;
 import io.meridian.simulation.cluster.Machine;
+import io.meridian.simulation.disk.Disk;
 import io.meridian.simulation.plan.Clients;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,6 +39,7 @@ public final class DurabilityWatch {
     private static final int RECENT_CONFIGURATIONS = 3;
 
     private static final Pattern VALUE = Pattern.compile("\\(w\\d+\\)");
+    private static final Pattern UUID = Pattern.compile("-\\p{XDigit}{4}-\\p{XDigit}{12}");
     private static final Pattern SEGMENTS = Pattern.compile("store/groups/[^/]+/topics/.+");
 
     private final Cluster cluster;
@@ -47,29 +50,29 @@ public final class DurabilityWatch {
     // By value: the entries that have it.
     private final Map<String, List<Entry>> entries = new HashMap<>();
     private final Map<String, Write> records = new HashMap<>();
- private long movedNanos;
-    
+    // The entries that may revoke a right, with their text.
+    private final Map<Entry, String> revoking = new LinkedHashMap<>();
+    private long movedNanos;
 
     /** @param start its first bytes, in ISO 8859-1 */
     record Entry(String group, long index, String start, long nanos) {}
 
     public DurabilityWatch(Cluster cluster, History history, Predicate<Database> mayBeDeleted) {
- this.mayBeDeleted = mayBeDeleted;
+        this.mayBeDeleted = mayBeDeleted;
         this.cluster = cluster;
         this.history = history;
-        history.watch(this::acknowledged, this::confirmed);
+        history.reportTo(this);
     }
 
-    
-
     /** Records that a group has entered another stage of a move. */
- void moved() {
- movedNanos = cluster.scheduler().nowNanos();
-}
+    void moved() {
+        movedNanos = cluster.scheduler().nowNanos();
+    }
 
- /** Records that a leader appends a configuration with these voters. */
+    /** Records that a leader appends a configuration with these voters. */
     void configured(String group, List<String> names) {
-        List<List<String>> recent = voters.computeIfAbsent(group, _ -> new TreeMap<>()).computeIfAbsent(cluster.scheduler().currentProcess().name(), _ -> new ArrayList<>());
+        List<List<String>> recent = voters.computeIfAbsent(group, _ -> new TreeMap<>())
+                .computeIfAbsent(cluster.scheduler().currentProcess().name(), _ -> new ArrayList<>());
         recent.remove(names);
         recent.add(names);
         if (recent.size() > RECENT_CONFIGURATIONS) {
@@ -80,16 +83,34 @@ public final class DurabilityWatch {
     /** Checks an entry that no replica has applied before. */
     Entry committed(String group, long index, Bytes bytes) {
         String text = new String(bytes.array(), bytes.offset(), bytes.length(), StandardCharsets.ISO_8859_1);
-        Entry entry = new Entry(group, index, text.substring(0, Math.min(START_BYTES, text.length())).replaceFirst("\0+\\z", ""), cluster.scheduler().nowNanos());
+        Entry entry = new Entry(
+                group,
+                index,
+                text.substring(0, Math.min(START_BYTES, text.length())).replaceFirst("\0+\\z", ""),
+                cluster.scheduler().nowNanos());
         VALUE.matcher(text)
                 .results()
-                .forEach(value -> entries.computeIfAbsent(value.group(), _ -> new ArrayList<>()).add(entry));
-        List<List<String>> recent = voters.getOrDefault(group, Map.of()).values().stream().flatMap(List::stream).toList();
+                .forEach(value -> entries.computeIfAbsent(value.group(), _ -> new ArrayList<>())
+                        .add(entry));
+        if (text.contains("DELUSER") || UUID.matcher(text).find()) {
+            revoking.put(entry, text);
+        }
+        List<List<String>> recent = voters.getOrDefault(group, Map.of()).values().stream()
+                .flatMap(List::stream)
+                .toList();
         if (!recent.isEmpty()
                 && recent.reversed().stream()
-                        .noneMatch(names -> 2 * holders(entry, names.stream().map(cluster::machine)).count() > names.size())) {
-            throw Invariant.DURABILITY.violated("entry %d of group %s is applied, but of the voters %s only %s have synced it"
-                    .formatted(index, group, recent.getLast(), holders(entry, cluster.machines().stream()).toList()));
+                        .noneMatch(names -> 2
+                                        * holders(entry, names.stream().map(cluster::machine))
+                                                .count()
+                                > names.size())) {
+            throw Invariant.DURABILITY.violated(
+                    "entry %d of group %s is applied, but of the voters %s only %s have synced it"
+                            .formatted(
+                                    index,
+                                    group,
+                                    recent.getLast(),
+                                    holders(entry, cluster.machines().stream()).toList()));
         }
         return entry;
     }
@@ -102,7 +123,7 @@ public final class DurabilityWatch {
         return holders(entry, cluster.machinesOf(region).stream()).findAny().isPresent();
     }
 
-    private void acknowledged(Write write) {
+    void acknowledged(Write write) {
         if (!entries.containsKey(write.value())) {
             throw Invariant.DURABILITY.violated("no replica has applied " + write);
         }
@@ -112,35 +133,69 @@ public final class DurabilityWatch {
     }
 
     /** Without read regions, WAITAOF counts replicas, so this only requires that many machines. */
-    private void confirmed(String value, int others) {
- List<Entry> copies = entries.getOrDefault(value, List.of());
- if (copies.stream().allMatch(entry -> entry.nanos() <= movedNanos)) {
- // The count may be that of another group.
- return;
-}
+    void confirmed(String value, int others) {
+        List<Entry> copies = entries.getOrDefault(value, List.of());
+        if (copies.stream().allMatch(entry -> entry.nanos() <= movedNanos)) {
+            // The count may be that of another group.
+            return;
+        }
         List<Machine> holders = copies.stream()
                 .flatMap(entry -> holders(entry, cluster.machines().stream()))
                 .distinct()
                 .toList();
-        boolean countsRegions = copies.stream().allMatch(entry -> cluster.regionsOf(entry.group()).size() > 1);
-        long count = countsRegions ? holders.stream().map(Machine::region).distinct().count() : holders.size();
+        boolean countsRegions = copies.stream()
+                .allMatch(entry -> cluster.regionsOf(entry.group()).size() > 1);
+        long count =
+                countsRegions ? holders.stream().map(Machine::region).distinct().count() : holders.size();
         if (count <= others && history.isUnbroken()) {
-            throw Invariant.DURABILITY.violated("WAITAOF counts %d others for %s, but only %s have synced it".formatted(others, value, holders));
+            throw Invariant.DURABILITY.violated(
+                    "WAITAOF counts %d others for %s, but only %s have synced it".formatted(others, value, holders));
+        }
+    }
+
+    /** A revocation must survive the loss of a region: if its group has several, two have synced it. */
+    void revoked(String mark, long requestedNanos) {
+        Entry earliest = revoking.keySet().stream()
+                .filter(entry -> entry.nanos() >= requestedNanos
+                        && revoking.getOrDefault(entry, "").contains(mark))
+                .findFirst()
+                .orElse(null);
+        if (earliest != null
+                && movedNanos < requestedNanos
+                && history.breaksNanos().isEmpty()
+                && cluster.regionsOf(earliest.group()).size() > 1
+                && cluster.regions().stream()
+                                .filter(region -> isSyncedIn(region, earliest))
+                                .count()
+                        < 2) {
+            throw Invariant.DURABILITY.violated(
+                    "a revocation is acknowledged, but only %s have synced entry %d of group %s"
+                            .formatted(
+                                    holders(earliest, cluster.machines().stream())
+                                            .toList(),
+                                    earliest.index(),
+                                    earliest.group()));
         }
     }
 
     /** Requires another replica to have the acknowledged records of a segment that a node is about to delete. */
     public void beforeDeletion(Path file) {
-        if ( !history.breaksNanos().isEmpty() || !history.isUnbroken() || !file.toString().contains("/topics/") || !Files.isRegularFile(file)) {
+        if (!history.breaksNanos().isEmpty()
+                || !history.isUnbroken()
+                || !file.toString().contains("/topics/")
+                || !Files.isRegularFile(file)) {
             return;
         }
         Set<String> last = valuesIn(file);
-        last.removeIf(value -> !records.containsKey(value) || mayBeDeleted.test(records.get(value).database()));
+        last.removeIf(value -> !records.containsKey(value)
+                || mayBeDeleted.test(records.get(value).database()));
         for (Machine machine : cluster.machines()) {
             if (machine.disk().isUnmounted() || machine.hasLostDisk()) {
                 return;
             }
-            for (Path other : last.isEmpty() ? Set.<Path>of() : machine.disk().sizes(SEGMENTS).keySet()) {
+            for (Path other : last.isEmpty()
+                    ? Set.<Path>of()
+                    : machine.disk().sizes(SEGMENTS).keySet()) {
                 Path copy = machine.disk().folder().resolve(other);
                 if (!copy.equals(file) && Files.isRegularFile(copy)) {
                     last.removeAll(valuesIn(copy));
@@ -150,6 +205,32 @@ public final class DurabilityWatch {
         if (!last.isEmpty()) {
             throw Invariant.LAST_COPY.violated("no other replica has " + last + " when a node deletes " + file);
         }
+    }
+
+    /** Requires a move's target to have the acknowledged records that its source is about to give up. */
+    void beforeSweep(int database, String source, String target) {
+        Set<String> missing = recordsOf(database, source);
+        missing.retainAll(records.keySet());
+        missing.removeAll(recordsOf(database, target));
+        if (!missing.isEmpty()
+                && cluster.machines().stream()
+                        .noneMatch(machine ->
+                                machine.hasLostDisk() || machine.disk().isUnmounted())) {
+            throw Invariant.LAST_COPY.violated(
+                    "group " + source + " gives up " + missing + ", which no replica of " + target + " has");
+        }
+    }
+
+    private Set<String> recordsOf(int database, String group) {
+        Set<String> values = new TreeSet<>();
+        for (Machine machine : cluster.machines()) {
+            machine.disk().sizes(SEGMENTS).keySet().stream()
+                    .filter(file -> Disk.groupOf(file.getName(2)).equals(group)
+                            && file.getFileName().toString().startsWith("db-" + database + "-"))
+                    .forEach(file ->
+                            values.addAll(valuesIn(machine.disk().folder().resolve(file))));
+        }
+        return values;
     }
 
     private static Set<String> valuesIn(Path file) {

@@ -9,9 +9,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** What the clients were told, and the events that weaken the guarantees. */
@@ -30,8 +29,8 @@ public final class History {
     private final Map<String, Long> revokedNanos = new HashMap<>();
     // When a group began a new epoch, or its data was replaced.
     private final List<Long> breaksNanos = new ArrayList<>();
-    private Consumer<Write> onAcknowledgement = _ -> {};
-    private BiConsumer<String, Integer> onConfirmation = (_, _) -> {};
+    private final Set<String> unauthorized = new HashSet<>();
+    private Optional<DurabilityWatch> durability = Optional.empty();
     private int values;
     private int sessions;
     private int failovers;
@@ -58,26 +57,39 @@ public final class History {
         return ++sessions;
     }
 
-    void watch(Consumer<Write> acknowledgements, BiConsumer<String, Integer> confirmations) {
-        onAcknowledgement = acknowledgements;
-        onConfirmation = confirmations;
+    void reportTo(DurabilityWatch watch) {
+        durability = Optional.of(watch);
     }
 
     public void add(Write write) {
         writes.add(write);
         if (write.isAcknowledged()) {
-            onAcknowledgement.accept(write);
+            durability.ifPresent(watch -> watch.acknowledged(write));
         }
     }
 
-    /** Records that the revocation of a login has been acknowledged. */
-    public void revoke(String login) {
+    /**
+     * Records that the revocation of a login has been acknowledged.
+     *
+     * @param mark a text in the entries that it has written since it was requested
+     */
+    public void revoke(String login, String mark, long requestedNanos) {
+        durability.ifPresent(watch -> watch.revoked(mark, requestedNanos));
         revokedNanos.putIfAbsent(login, scheduler.nowNanos());
     }
 
-    /** Whether a write that is sent with this login at this time must be refused. */
+    /** Records a value that was sent after its login had been revoked. Only a lost region may accept it. */
+    public void addUnauthorized(String value) {
+        unauthorized.add(value);
+    }
+
+    boolean isUnauthorized(Write write) {
+        return unauthorized.contains(write.value());
+    }
+
+    /** Whether a write that is sent with this login at this time must never be part of its database. */
     public boolean isRevoked(String login, long nanos) {
-        return isUnbroken() && revokedNanos.getOrDefault(login, Long.MAX_VALUE) < nanos;
+        return clusterRestores.isEmpty() && revokedNanos.getOrDefault(login, Long.MAX_VALUE) < nanos;
     }
 
     /** Records that some group's state may no longer follow from what clients have seen. */
@@ -100,10 +112,10 @@ public final class History {
 
     /** Records that WAITAOF has counted all regions after this value was written. */
     public void confirm(String value, int otherRegions) {
- if (confirmed.add(value)) {
- onConfirmation.accept(value, otherRegions);
-}
-}
+        if (confirmed.add(value)) {
+            durability.ifPresent(watch -> watch.confirmed(value, otherRegions));
+        }
+    }
 
     boolean isConfirmed(Write write) {
         return confirmed.contains(write.value());
@@ -172,12 +184,12 @@ public final class History {
 
     /** Records that a group has replaced a database's data with that of a backup. */
     void databaseRestored() {
- addBreak();
+        addBreak();
         databaseRestores.forEach(restore -> restore.applied(scheduler.nowNanos()));
     }
 
     public void addClusterRestore(Restore restore) {
- addBreak();
+        addBreak();
         databaseRestores.forEach(earlier -> earlier.setCertain(false));
         clusterRestores.add(restore);
     }

@@ -65,6 +65,7 @@ public final class ReplicaWatch implements Hooks.Observer {
     private final History history;
     private final Signals signals;
     private final DurabilityWatch durability;
+    private final MemberWatch members;
 
     private final Map<Position, Applied> entries = new HashMap<>();
     // By node and group.
@@ -89,6 +90,7 @@ public final class ReplicaWatch implements Hooks.Observer {
 
     private final List<Long> moveStepsNanos = new ArrayList<>();
     private Optional<String> lastSource = Optional.empty();
+    private Optional<Long> lastArrivalNanos = Optional.empty();
     private boolean allowsLongSwitches;
     private int repairedChunks;
     private long repairsStalledUntilNanos;
@@ -118,8 +120,10 @@ public final class ReplicaWatch implements Hooks.Observer {
     /** The state of the group's most advanced replica. */
     private record Newest(long epoch, long index, Map<Integer, KeyOwnership> ownerships, Object metadata) {}
 
-    public ReplicaWatch(Cluster cluster, History history, Signals signals, DurabilityWatch durability) {
- this.durability = durability;
+    public ReplicaWatch(
+            Cluster cluster, History history, Signals signals, DurabilityWatch durability, MemberWatch members) {
+        this.members = members;
+        this.durability = durability;
         this.cluster = cluster;
         this.scheduler = cluster.scheduler();
         this.timeline = cluster.timeline();
@@ -142,10 +146,12 @@ public final class ReplicaWatch implements Hooks.Observer {
 
     /** Whether each group has begun the epoch that a topology gives it. */
     public boolean haveBegunEpochs(Topology topology) {
-        return topology.groups().stream().allMatch(group -> newest.entrySet().stream()
-                .anyMatch(known -> known.getKey().clusterRestores() == history.clusterRestores()
-                        && known.getKey().group().equals(group.id().toString())
-                        && known.getValue().epoch() >= group.lineage().getEpoch().getNumber()));
+        return topology.groups().stream()
+                .allMatch(group -> newest.entrySet().stream()
+                        .anyMatch(known -> known.getKey().clusterRestores() == history.clusterRestores()
+                                && known.getKey().group().equals(group.id().toString())
+                                && known.getValue().epoch()
+                                        >= group.lineage().getEpoch().getNumber()));
     }
 
     /** Whether a new group has the name of an earlier one, so that a name and an index are no position. */
@@ -156,6 +162,11 @@ public final class ReplicaWatch implements Hooks.Observer {
     /** The node at which a group last gave keys away. */
     public Optional<String> lastSource() {
         return lastSource;
+    }
+
+    /** When a group last began to receive keys. */
+    public Optional<Long> lastArrivalNanos() {
+        return lastArrivalNanos;
     }
 
     /** The times at which a group has entered another stage of a move. */
@@ -201,13 +212,15 @@ public final class ReplicaWatch implements Hooks.Observer {
                     repairedChunks++;
                     scheduler.delay(Math.max(0, repairsStalledUntilNanos - scheduler.nowNanos()));
                 }
+                case DATABASE_OPENED -> signals.fire(Trigger.DATABASE_OPENED);
                 case PROPOSED -> signals.fire(Trigger.PROPOSED);
                 case RECOVERED -> recovered((io.meridian.store.backup.Recovery.Recovered) target);
                 case CONFIGURED -> {
-                    durability.configured(
-                            Disk.groupOf(Path.of(((NodeImpl) target).getGroupId())),
-                            ((com.alipay.sofa.jraft.conf.Configuration) arguments[0])
-                                    .getPeers().stream().map(PeerId::getIp).toList());
+                    String raftGroup = ((NodeImpl) target).getGroupId();
+                    List<String> voters = ((com.alipay.sofa.jraft.conf.Configuration) arguments[0])
+                            .getPeers().stream().map(PeerId::getIp).toList();
+                    durability.configured(Disk.groupOf(Path.of(raftGroup)), voters);
+                    members.configured(raftGroup, voters);
                     boolean isJoint = arguments[1] != null;
                     if (isJoint ? changingVoters.add(target) : changingVoters.remove(target)) {
                         signals.fire(Trigger.VOTERS_CHANGING);
@@ -258,7 +271,7 @@ public final class ReplicaWatch implements Hooks.Observer {
                             node,
                             isAmended ? AMENDED : checksum.getValue(),
                             last != null && last.state().refersTo(state) ? last.index() : 0,
- new Summary(state)));
+                            new Summary(state)));
         }
 
         noteCopies(node, state.ownerships());
@@ -325,7 +338,7 @@ public final class ReplicaWatch implements Hooks.Observer {
         Applied first = entries.putIfAbsent(position, applied);
         if (first != null
                 && (((first.checksum() != applied.checksum() || !first.after().equals(applied.after()))
- && Math.min(first.checksum(), applied.checksum()) != AMENDED)
+                                && Math.min(first.checksum(), applied.checksum()) != AMENDED)
                         || (first.previousIndex() != applied.previousIndex()
                                 && Math.min(first.previousIndex(), applied.previousIndex()) > 0))) {
             throw Invariant.SAME_ENTRIES.violated("at " + position + ": " + first + ", but " + applied);
@@ -336,7 +349,7 @@ public final class ReplicaWatch implements Hooks.Observer {
         if (now.epoch() > before.epoch()) {
             timeline.add("group " + group + " begins epoch " + now.epoch() + " at index " + now.index());
             history.addBreak();
- signals.fire(Trigger.EPOCH_BEGUN);
+            signals.fire(Trigger.EPOCH_BEGUN);
         }
         if (!now.metadata().equals(before.metadata())) {
             signals.fire(Trigger.TOPOLOGY_CHANGED);
@@ -345,14 +358,20 @@ public final class ReplicaWatch implements Hooks.Observer {
                 .filter(database -> !now.ownerships().containsKey(database))
                 .forEach(deletedDatabases::add);
         now.ownerships().forEach((database, ownership) -> {
+            // A restore must not leave two owners even for a moment, because clients could write to both.
+            if (before.index() == 0 && !history.hasFailover()) {
+                requireOneOwner(database, ownershipsOf(database, _ -> true));
+            }
             KeyOwnership earlier = before.ownerships().getOrDefault(database, ownership);
             if (earlier.stage() != ownership.stage() || !earlier.next().equals(ownership.next())) {
                 timeline.add("group %s at index %d: database %d is %s, with %s"
                         .formatted(group, now.index(), database, ownership.stage(), describe(ownership.next())));
                 moveStepsNanos.add(scheduler.nowNanos());
- durability.moved();
+                durability.moved();
                 if (ownership.stage() == Stage.LEFT) {
                     lastSource = Optional.of(node);
+                } else if (ownership.stage() == Stage.ARRIVING) {
+                    lastArrivalNanos = Optional.of(scheduler.nowNanos());
                 }
                 triggerOf(earlier, ownership).ifPresent(trigger -> signals.fire(trigger));
                 if (history.isUnbroken() && !deletedDatabases.contains(database)) {
@@ -383,6 +402,15 @@ public final class ReplicaWatch implements Hooks.Observer {
         List<KeyOwnership> all = ownershipsOf(database, _ -> true);
         requireOneOwner(database, all);
         requireShortSwitch(database, now, all);
+        if (now.stage() == Stage.SWEEPING
+                && earlier.stage() == Stage.LEFT
+                && !earlier.isMain()
+                && earlier.layout().main().equals(now.group())
+                && history.breaksNanos().isEmpty()) {
+            cluster.disks()
+                    .unobserved(() -> durability.beforeSweep(
+                            database, now.group(), earlier.next().main()));
+        }
         for (Bytes key : KEYS) {
             if (holds(earlier, key) && !holds(now, key) && earlier.stage() == Stage.LEFT) {
                 requireInAllRegions(

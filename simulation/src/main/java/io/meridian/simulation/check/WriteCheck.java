@@ -7,12 +7,15 @@ import io.meridian.chaos.check.Linearizability;
 import io.meridian.chaos.check.SessionGuarantees;
 import io.meridian.chaos.check.Staleness;
 import io.meridian.chaos.check.Verdict;
+import io.meridian.chaos.history.Level;
 import io.meridian.chaos.history.Operation;
 import io.meridian.chaos.history.Outcome;
+import io.meridian.chaos.history.Result;
 import io.meridian.simulation.cluster.Database;
 import io.meridian.simulation.cluster.Invariant;
 import io.meridian.simulation.plan.Clients;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -79,8 +82,12 @@ public final class WriteCheck {
 
     /** Checks the state after a restore of a backup that was requested, completed and read at these times. */
     public void requireBackedUp(long requestedNanos, long doneNanos, long readNanos) {
-        List<Write> stored = writes.stream().filter(write -> write.kind() != Clients.QUEUE && write.callNanos() < readNanos).toList();
- requireNone(Invariant.RESTORES, "came after the backup, and are in it",
+        List<Write> stored = writes.stream()
+                .filter(write -> write.kind() != Clients.QUEUE && write.callNanos() < readNanos)
+                .toList();
+        requireNone(
+                Invariant.RESTORES,
+                "came after the backup, and are in it",
                 stored.stream().filter(write -> write.callNanos() > doneNanos && countOf(write) > 0));
         if (history.cutNanos(database) > doneNanos) {
             requireNone(
@@ -132,6 +139,10 @@ public final class WriteCheck {
                 .filter(write -> write.kind() != Clients.QUEUE && countOf(write) > 0)
                 .toList();
         requireNone(
+                Invariant.REVOCATIONS,
+                "were sent with a revoked login, and are present",
+                stored.stream().filter(write -> history.isUnauthorized(write) && !history.mayLoseConfirmed()));
+        requireNone(
                 Invariant.ACKNOWLEDGED_WRITES,
                 "were applied twice",
                 stored.stream().filter(write -> countOf(write) > 1));
@@ -157,6 +168,7 @@ public final class WriteCheck {
             // Its lost writes leave gaps.
             return;
         }
+        requireAtomic(restore);
         Map<String, Long> lastRestoredCall = stored.stream()
                 .filter(write -> write.isAcknowledged() && restore.precedes(write))
                 .collect(Collectors.toMap(Write::key, Write::callNanos, Math::max));
@@ -166,6 +178,28 @@ public final class WriteCheck {
                 writes.stream()
                         .filter(write -> write.isAcknowledged() && countOf(write) == 0)
                         .filter(write -> write.returnNanos() < lastRestoredCall.getOrDefault(write.key(), 0L)));
+    }
+
+    /** Once a linearizable read has shown the restored state of one list, none shows the old state of any. */
+    private void requireAtomic(Restore restore) {
+        Map<String, Set<String>> undone = writes.stream()
+                .filter(restore::mustUndo)
+                .collect(Collectors.groupingBy(
+                        write -> database.label() + "/" + write.key(),
+                        Collectors.mapping(Write::value, Collectors.toSet())));
+        Operation restored = null;
+        for (Operation read : history.recorder().operations()) {
+            if (read.level() == Level.LINEARIZABLE
+                    && read.callNanos() > restore.requestedNanos()
+                    && undone.containsKey(read.key())
+                    && read.result() instanceof Result.Elements(List<String> values)) {
+                if (Collections.disjoint(undone.get(read.key()), values)) {
+                    restored = restored == null || read.returnNanos() < restored.returnNanos() ? read : restored;
+                } else if (restored != null && restored.precedes(read)) {
+                    throw Invariant.RESTORES.violated("after the restored " + restored + ", a client sees " + read);
+                }
+            }
+        }
     }
 
     /** Checks the order of its reads and writes, up to the first failover or restore. */
@@ -203,7 +237,6 @@ public final class WriteCheck {
         }
     }
 
-    
     private void requireTopicOrder() {
         List<Write> sent = writes.stream()
                 .filter(write -> write.kind() == Clients.TOPICS && write.isAcknowledged())

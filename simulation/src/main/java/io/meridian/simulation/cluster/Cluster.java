@@ -87,6 +87,10 @@ public final class Cluster {
         return network;
     }
 
+    public Disks disks() {
+        return disks;
+    }
+
     public BackupTarget backupTarget() {
         return disks.backupTarget();
     }
@@ -311,7 +315,6 @@ public final class Cluster {
     public Optional<io.meridian.metadata.Database> find(String uuid) {
         return serving().stream()
                 .flatMap(machine -> machine.node().orElseThrow().serving().router().catalog().findByUuid(uuid).stream())
-                
                 .findFirst();
     }
 

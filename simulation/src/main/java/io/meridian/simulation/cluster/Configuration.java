@@ -77,12 +77,12 @@ public final class Configuration {
     }
 
     void cap(Machine machine) {
- capped.add(machine.name());
-}
+        capped.add(machine.name());
+    }
 
- public void upgrade(Machine machine) {
- capped.remove(machine.name());
-}
+    public void upgrade(Machine machine) {
+        capped.remove(machine.name());
+    }
 
     /** What a node does once its memory is full. */
     public enum FullMemory {
@@ -93,15 +93,18 @@ public final class Configuration {
 
     /** Empty if the plan does not fill the memory. */
     public Optional<FullMemory> fullMemory() {
-        return Optional.of(plan.tuning().oneOf("full memory", List.of(FullMemory.EVICTS, FullMemory.EVICTS, FullMemory.SPILLS, FullMemory.REFUSES)))
+        return Optional.of(plan.tuning()
+                        .oneOf(
+                                "full memory",
+                                List.of(FullMemory.EVICTS, FullMemory.EVICTS, FullMemory.SPILLS, FullMemory.REFUSES)))
                 .filter(_ -> plan.has(Action.MEMORY_PRESSURE));
     }
 
     public boolean hasRightClocks() {
- return !plan.has(Action.CLOCK_SKEW);
-}
+        return !plan.has(Action.CLOCK_SKEW);
+    }
 
- public boolean evicts() {
+    public boolean evicts() {
         return fullMemory().equals(Optional.of(FullMemory.EVICTS));
     }
 
@@ -123,7 +126,7 @@ public final class Configuration {
         draw.accept("timeouts.session-wait", List.of("50ms", "50ms", "0ms", "500ms"));
         draw.accept("timeouts.request", List.of("10s", "10s", "10s", "4s"));
         draw.accept("raft.relay", List.of("true", "true", "false"));
-        
+
         draw.accept("raft.repair-bytes-per-second", List.of("64MiB", "4KiB"));
         draw.accept("backup.archive-interval", List.of("1s", "1s", "300ms"));
         if (backsUpOften()) {
@@ -137,7 +140,9 @@ public final class Configuration {
             lines.add("databases." + DATABASE + ".cold-values: " + (reaction == FullMemory.SPILLS));
         });
         if (evicts()) {
-            draw.accept("limits.maxmemory-policy", List.of("volatile-lru", "volatile-lfu", "volatile-ttl", "volatile-random"));
+            draw.accept(
+                    "limits.maxmemory-policy",
+                    List.of("volatile-lru", "volatile-lfu", "volatile-ttl", "volatile-random"));
         }
         return lines;
     }
@@ -183,13 +188,13 @@ public final class Configuration {
                         Machine.ADMIN_PORT,
                         shape.snapshotSeconds(),
                         shape.retainsLog() ? "1GiB" : "0",
- isCapped(machine) ? CAPPED_LEVEL : 0,
+                        isCapped(machine) ? CAPPED_LEVEL : 0,
                         backups,
                         encryption,
                         shape.spread() != Shape.Spread.NONE,
                         rebalancer,
- RECEIVER_PORT,
- API_KEY,
+                        RECEIVER_PORT,
+                        API_KEY,
                         ISSUER,
                         CLIENT_ID,
                         DOMAIN,
@@ -211,7 +216,7 @@ public final class Configuration {
         }
         drawnSettings().forEach(line -> yaml.append(line).append('\n'));
         try {
- return ConfigLoader.parse(machine.name(), yaml.toString(), backups, Map.of())
+            return ConfigLoader.parse(machine.name(), yaml.toString(), backups, Map.of())
                     .config();
         } catch (ConfigException invalid) {
             throw new IllegalStateException("the simulator's configuration is invalid:\n" + yaml, invalid);

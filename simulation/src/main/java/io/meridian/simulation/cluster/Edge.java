@@ -35,7 +35,8 @@ public final class Edge {
                 Files.writeString(file, "{name: %s, origins: '%s', threads.event-loops: 1}".formatted(NAME, origins));
                 var _ = EdgeServer.start(EdgeConfig.load(Optional.of(file), Map.of(), List.of()));
             } catch (IOException | ConfigException | StartException failed) {
-                throw Invariant.NO_CRASH.violated("the edge does not start: " + ViolationException.stackTraceOf(failed));
+                throw Invariant.NO_CRASH.violated(
+                        "the edge does not start: " + ViolationException.stackTraceOf(failed));
             }
         });
     }

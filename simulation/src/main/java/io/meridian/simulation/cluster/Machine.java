@@ -44,6 +44,7 @@ public final class Machine {
     private BooleanSupplier mayRefuseDamage = () -> false;
     private boolean isEnabled;
     private int holds;
+    private long killedNanos;
     private int failuresAtStart;
     private Duration clockAhead = Duration.ZERO;
 
@@ -95,6 +96,11 @@ public final class Machine {
     /** Whether the operator wants its node to run. */
     public boolean isEnabled() {
         return isEnabled;
+    }
+
+    /** For how long no process has run here; 0 if one does. */
+    public long downNanos() {
+        return process == null ? scheduler.nowNanos() - killedNanos : 0;
     }
 
     public boolean isHeld() {
@@ -170,6 +176,7 @@ public final class Machine {
     }
 
     private void kill() {
+        killedNanos = process == null ? killedNanos : scheduler.nowNanos();
         process().ifPresent(scheduler::kill);
         process = null;
         node = null;

@@ -34,15 +34,17 @@ public final class Signals {
 
     /** Counts each failpoint once, and holds the calling thread there if a step has waited for it. */
     public void reach(String failpoint) {
- if (fire(Trigger.FAILPOINT, failpoint)) {
- scheduler.delay(HOLD_NANOS);
-}
-}
+        if (fire(Trigger.FAILPOINT, failpoint)) {
+            scheduler.delay(HOLD_NANOS);
+        }
+    }
 
     private boolean fire(Trigger trigger, Object event) {
         boolean isAwaited = false;
         for (Waiter waiter : waiters) {
-            if (waiter.trigger() == trigger && waiter.seen().add(event) && waiter.seen().size() == waiter.occurrence()) {
+            if (waiter.trigger() == trigger
+                    && waiter.seen().add(event)
+                    && waiter.seen().size() == waiter.occurrence()) {
                 isAwaited |= waiter.node().complete(scheduler.currentProcess().name());
             }
         }

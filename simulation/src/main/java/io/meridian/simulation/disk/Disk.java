@@ -71,7 +71,8 @@ public final class Disk {
 
     private Optional<UnsyncedWrites> writesOf(Path file) {
         try {
-            return Optional.ofNullable(files.get(Files.readAttributes(file, BasicFileAttributes.class).fileKey()));
+            return Optional.ofNullable(files.get(
+                    Files.readAttributes(file, BasicFileAttributes.class).fileKey()));
         } catch (IOException _) {
             return Optional.empty();
         }
@@ -113,7 +114,8 @@ public final class Disk {
         } catch (NoSuchFileException _) {
             return;
         }
-        UnsyncedWrites writes = Integer.valueOf(1).equals(attributes.get("nlink")) ? files.remove(attributes.get("fileKey")) : null;
+        UnsyncedWrites writes =
+                Integer.valueOf(1).equals(attributes.get("nlink")) ? files.remove(attributes.get("fileKey")) : null;
         if (writes != null) {
             writes.close();
         }
@@ -290,7 +292,12 @@ public final class Disk {
     UnsyncedWrites track(Path file, BasicFileAttributes attributes, boolean isWritable) throws IOException {
         UnsyncedWrites known = files.get(attributes.fileKey());
         if (known == null && isWritable) {
-            known = new UnsyncedWrites(file);
+            known = new UnsyncedWrites(
+                    file,
+                    Optional.of(file)
+                            .filter(_ -> file.toString().contains(".entries"))
+                            .map(_ -> logs.computeIfAbsent(
+                                    groupOf(file.getParent().getParent()), _ -> new ArrayList<>())::add));
             files.put(attributes.fileKey(), known);
         }
         if (known != null && attributes.size() == 0) {
@@ -313,10 +320,7 @@ public final class Disk {
             rules.synced(path, beganNanos);
             return;
         }
-        if (path.toString().contains(".entries") && file.isOpen()) {
-            logs.computeIfAbsent(groupOf(path.getParent().getParent()), _ -> new ArrayList<>())
-                    .add(file.textUpTo(count));
-        }
+
         file.syncUpTo(count);
     }
 }

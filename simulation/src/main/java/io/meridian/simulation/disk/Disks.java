@@ -52,7 +52,12 @@ public final class Disks implements FileHandler, AutoCloseable {
         private final @Nullable Disk disk;
         private final @Nullable UnsyncedWrites unsynced;
 
-        OpenFile(Path path, FileDescriptor descriptor, Closeable owner, @Nullable Disk disk, @Nullable UnsyncedWrites unsynced) {
+        OpenFile(
+                Path path,
+                FileDescriptor descriptor,
+                Closeable owner,
+                @Nullable Disk disk,
+                @Nullable UnsyncedWrites unsynced) {
             this.path = path;
             this.descriptor = descriptor;
             this.owner = owner;
@@ -71,8 +76,12 @@ public final class Disks implements FileHandler, AutoCloseable {
         @Override
         public void beforeTruncate() {
             scheduler.delay(0);
-            if (unsynced != null) {
-                unsynced.syncUpTo(unsynced.count());
+            try {
+                if (unsynced != null) {
+                    unsynced.syncUpTo(unsynced.count());
+                }
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
             }
         }
 
@@ -105,7 +114,8 @@ public final class Disks implements FileHandler, AutoCloseable {
         this.backupTarget = new BackupTarget(Files.createDirectories(root.resolve("backups")));
         this.scheduler = scheduler;
         this.root = Files.createDirectories(root);
-        this.backupDisk = new Disk(scheduler, backupTarget.folder(), evidence -> listener.violated("a backup " + evidence));
+        this.backupDisk =
+                new Disk(scheduler, backupTarget.folder(), evidence -> listener.violated("a backup " + evidence));
     }
 
     public BackupTarget backupTarget() {
@@ -130,16 +140,23 @@ public final class Disks implements FileHandler, AutoCloseable {
         Path file = Path.of(path).normalize();
         BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
         Disk disk = diskOf(file);
-        if (isWritable && modified.put(attributes.fileKey(), FileTime.from(Hooks.currentInstant())) == null && disk != null) {
+        if (isWritable
+                && modified.put(attributes.fileKey(), FileTime.from(Hooks.currentInstant())) == null
+                && disk != null) {
             disk.rules().created(file);
         }
         OpenFile open;
         if (disk == null) {
- open = new OpenFile(file, descriptor, owner, null, null);
+            open = new OpenFile(file, descriptor, owner, null, null);
         } else {
             isTracking = true;
             try {
-                open = new OpenFile(file, descriptor, owner, disk, syncsEachWrite ? null : disk.track(file, attributes, isWritable));
+                open = new OpenFile(
+                        file,
+                        descriptor,
+                        owner,
+                        disk,
+                        syncsEachWrite ? null : disk.track(file, attributes, isWritable));
             } finally {
                 isTracking = false;
             }
@@ -173,6 +190,17 @@ public final class Disks implements FileHandler, AutoCloseable {
 
     private void reach(String step, Path path) {
         listener.reach(step + " " + path);
+    }
+
+    /** Lets the simulator read files on a node's thread, without a switch or any other effect on the scenario. */
+    public void unobserved(Runnable check) {
+        boolean wasTracking = isTracking;
+        isTracking = true;
+        try {
+            check.run();
+        } finally {
+            isTracking = wasTracking;
+        }
     }
 
     private interface Change {

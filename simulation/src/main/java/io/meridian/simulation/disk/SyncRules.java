@@ -30,17 +30,18 @@ import java.util.stream.Stream;
  */
 final class SyncRules {
     private static final Pattern SNAPSHOT = Pattern.compile("snapshot_(\\d+)");
-    
+
     /** The threads that append the records of entries. What a repair has fetched, it can fetch again. */
     private static final String APPLIERS = "JRaft-FSMCaller";
 
     private static final long RENAME_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     /**
- * What a node can derive again, what is durable only through the links in a snapshot, and what it sets aside as it is.
- */
-    private static final Pattern EXEMPT =
-            Pattern.compile("/(indexes|partial[^/]*|drill|recovering|cold|sleeping|damaged|kept|dropped|replica|taken)(/|$)|/(floor|retention)$");
+     * What a node can derive again, what is durable only through the links in a snapshot, and what it sets aside or
+     * is about to delete.
+     */
+    private static final Pattern EXEMPT = Pattern.compile("/(floor|retention)$"
+            + "|/(indexes|partial[^/]*|drill|recovering|cold|sleeping|damaged|kept|dropped|replica|taken)(/|$)");
 
     private final Scheduler scheduler;
     private final Function<Path, Optional<UnsyncedWrites>> files;
@@ -75,7 +76,10 @@ final class SyncRules {
 
     /** Records a sync of a directory that began at this time. */
     void synced(Path directory, long beganNanos) {
-        unsyncedNames.entrySet().removeIf(name -> directory.equals(name.getKey().getParent()) && name.getValue().nanos() <= beganNanos);
+        unsyncedNames
+                .entrySet()
+                .removeIf(name -> directory.equals(name.getKey().getParent())
+                        && name.getValue().nanos() <= beganNanos);
     }
 
     /** The names that a running process has yet to sync. A file system commits those of a crashed one by itself. */
@@ -87,7 +91,7 @@ final class SyncRules {
     void beforeRename(Path from, Path to) throws IOException {
         if (!isExempt(to) && Files.exists(from)) {
             Matcher snapshot = SNAPSHOT.matcher(to.getFileName().toString());
-            
+
             for (Path file : filesIn(from)) {
                 requireSynced(file, "", Long.MAX_VALUE, to);
             }
@@ -95,13 +99,13 @@ final class SyncRules {
             if (snapshot.matches() && to.getParent().endsWith("snapshot")) {
                 Path replica = to.getParent().getParent();
                 for (Path file : filesIn(replica.resolve("topics"))) {
- requireSynced(file, APPLIERS, createdNanos.getOrDefault(from, 0L), to);
+                    requireSynced(file, APPLIERS, createdNanos.getOrDefault(from, 0L), to);
                 }
                 snapshotIndexes.merge(Disk.groupOf(replica), Long.parseLong(snapshot.group(1)), Math::max);
             }
             note(to, true);
- // A snapshot from a peer is renamed into its directory, and does not rely on local records.
- createdNanos.remove(to.getParent());
+            // A snapshot from a peer is renamed into its directory, and does not rely on local records.
+            createdNanos.remove(to.getParent());
         }
         forget(from);
     }
@@ -116,15 +120,17 @@ final class SyncRules {
     }
 
     private void requireSynced(Path file, String threads, long beforeNanos, Path renamed) {
-        if (files.apply(file).filter(writes -> writes.hasWrite(threads, beforeNanos)).isPresent()) {
+        if (files.apply(file)
+                .filter(writes -> writes.hasWrite(threads, beforeNanos))
+                .isPresent()) {
             onViolation.accept("completes " + renamed + ", but has not synced " + file);
         }
     }
 
     private void requireNames(Path directory, Path renamed) {
         pending()
-                .filter(name -> name.getKey().startsWith(directory) && !name.getKey().equals(directory))
-                
+                .filter(name ->
+                        name.getKey().startsWith(directory) && !name.getKey().equals(directory))
                 .findFirst()
                 .ifPresent(name -> onViolation.accept(
                         "completes " + renamed + ", but has not synced the directory of " + name.getKey()));
@@ -134,13 +140,14 @@ final class SyncRules {
         forget(path);
         if (!isExempt(path)) {
             pending()
-                    .filter(name -> name.getValue().isRenamed() && name.getValue().thread().equals(Thread.currentThread()))
- // A directory is renamed to have it disappear at once, before its files are deleted.
- .filter(name -> !path.startsWith(name.getKey()))
- .findFirst()
+                    .filter(name -> name.getValue().isRenamed()
+                            && name.getValue().thread().equals(Thread.currentThread()))
+                    // A directory is renamed to have it disappear at once, before its files are deleted.
+                    .filter(name -> !path.startsWith(name.getKey()))
+                    .findFirst()
                     .filter(_ -> Files.exists(path))
-                    .ifPresent(name ->
-                            onViolation.accept("deletes " + path + ", but has not synced the directory of " + name.getKey()));
+                    .ifPresent(name -> onViolation.accept(
+                            "deletes " + path + ", but has not synced the directory of " + name.getKey()));
         }
     }
 
@@ -157,13 +164,14 @@ final class SyncRules {
     /** Checks a disk that has been healthy for a while. */
     void requireRenamesSynced() {
         pending()
-                .filter(name -> name.getValue().isRenamed() && scheduler.nowNanos() - name.getValue().nanos() > RENAME_NANOS_MAX)
+                .filter(name -> name.getValue().isRenamed()
+                        && scheduler.nowNanos() - name.getValue().nanos() > RENAME_NANOS_MAX)
                 .findFirst()
                 .ifPresent(name -> onViolation.accept("never syncs the directory of " + name.getKey()));
     }
 
     /** The index of the newest snapshot that a group's replica has completed; 0 if there is none. */
     long snapshotIndex(String group) {
- return snapshotIndexes.getOrDefault(group, 0L);
+        return snapshotIndexes.getOrDefault(group, 0L);
     }
 }

@@ -9,6 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /** The undo log of one file since its last sync. It keeps the file open, so that it follows renames. */
@@ -16,6 +18,7 @@ final class UnsyncedWrites implements Closeable {
     private static final int SECTOR_BYTES = 512;
 
     private final RandomAccessFile file;
+    private final Optional<Consumer<String>> observer;
     private final List<Write> writes = new ArrayList<>();
     private long synced;
     private boolean isOpen = true;
@@ -23,7 +26,9 @@ final class UnsyncedWrites implements Closeable {
     /** @param overwritten shorter than the write if that extends the file */
     private record Write(long position, long length, ByteBuffer overwritten, long oldSize, long nanos, Thread thread) {}
 
-    UnsyncedWrites(Path path) throws IOException {
+    /** @param observer gets the content of each range that becomes durable, in ISO 8859-1 */
+    UnsyncedWrites(Path path, Optional<Consumer<String>> observer) throws IOException {
+        this.observer = observer;
         this.file = new RandomAccessFile(path.toFile(), "rw");
     }
 
@@ -33,21 +38,22 @@ final class UnsyncedWrites implements Closeable {
         long start = position < 0 ? size : position;
         byte[] overwritten = new byte[(int) Math.clamp(size - start, 0, length)];
         if (overwritten.length > 0) {
- file.seek(start);
- file.readFully(overwritten);
-}
+            file.seek(start);
+            file.readFully(overwritten);
+        }
         writes.add(new Write(start, length, ByteBuffer.wrap(overwritten), size, nanos, Thread.currentThread()));
         return Math.max(0, start + length - size);
     }
 
     /** Whether a thread whose name begins like this has made an unsynced write before this time. */
- boolean hasWrite(String threads, long beforeNanos) {
- return writes.stream().anyMatch(write -> write.nanos() < beforeNanos && write.thread().getName().startsWith(threads));
-}
+    boolean hasWrite(String threads, long beforeNanos) {
+        return writes.stream()
+                .anyMatch(write ->
+                        write.nanos() < beforeNanos && write.thread().getName().startsWith(threads));
+    }
 
-    /** The present content of the range that the first writes cover, as far as they are not synced, in ISO 8859-1. */
-    String textUpTo(long count) throws IOException {
-        List<Write> first = writes.subList(0, (int) Math.max(0, count - synced));
+    /** The present content of the range that these writes cover, without zeros at its end. */
+    private String textOf(List<Write> first) throws IOException {
         long start = first.stream().mapToLong(Write::position).min().orElse(0);
         long end = first.stream()
                 .mapToLong(write -> write.position() + write.length())
@@ -69,9 +75,13 @@ final class UnsyncedWrites implements Closeable {
     }
 
     /** Makes the file's first writes durable. */
-    void syncUpTo(long count) {
+    void syncUpTo(long count) throws IOException {
         if (count > synced) {
-            writes.subList(0, (int) (count - synced)).clear();
+            List<Write> first = writes.subList(0, (int) (count - synced));
+            if (observer.isPresent() && isOpen) {
+                observer.get().accept(textOf(first));
+            }
+            first.clear();
             synced = count;
         }
     }

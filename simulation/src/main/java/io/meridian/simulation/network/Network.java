@@ -32,7 +32,9 @@ public final class Network {
     /** When each link or connection of a fault that has ended comes back. */
     private record Healing(long sinceNanos, long nanos, boolean isByConnection, long salt) {
         long endNanos(Host from, Host to, int connection) {
-            long part = isByConnection ? connection : from.name().hashCode() * (long) to.name().hashCode();
+            long part = isByConnection
+                    ? connection
+                    : from.name().hashCode() * (long) to.name().hashCode();
             return sinceNanos + new SplittableRandom(salt + part).nextLong(nanos);
         }
     }
@@ -56,7 +58,13 @@ public final class Network {
 
     /** Ends a fault for one link or connection after another, within this time. */
     public void heal(LinkFault fault, Duration time, boolean isByConnection) {
-        healing.put(fault, new Healing(scheduler.nowNanos(), time.toNanos(), isByConnection, scheduler.random().nextLong()));
+        healing.put(
+                fault,
+                new Healing(
+                        scheduler.nowNanos(),
+                        time.toNanos(),
+                        isByConnection,
+                        scheduler.random().nextLong()));
         retransmit();
         var _ = scheduler.after(time.toNanos(), () -> remove(fault));
     }

@@ -29,8 +29,11 @@ public record AnonymousClient(Cluster cluster, Machine node) {
         requireRefusal(Machine.RESP_PORT, "*2\r\n$4\r\nAUTH\r\n$300000\r\n" + "x".repeat(100_000));
         requireRefusal(Machine.RESP_PORT, "*100000\r\n" + "$1\r\nx\r\n".repeat(10_000));
         for (String token : List.of("", "Authorization: Bearer wrong\r\n")) {
-            for (String length : List.of("Content-Length: 300000\r\n\r\n", "Transfer-Encoding: chunked\r\n\r\n50000\r\n")) {
-                requireRefusal(Machine.REST_PORT, "POST /pipeline HTTP/1.1\r\nHost: node\r\n" + token + length + "x".repeat(100_000));
+            for (String length :
+                    List.of("Content-Length: 300000\r\n\r\n", "Transfer-Encoding: chunked\r\n\r\n50000\r\n")) {
+                requireRefusal(
+                        Machine.REST_PORT,
+                        "POST /pipeline HTTP/1.1\r\nHost: node\r\n" + token + length + "x".repeat(100_000));
             }
         }
         requireRefusedCall();

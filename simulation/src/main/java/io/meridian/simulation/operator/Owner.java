@@ -89,10 +89,12 @@ public final class Owner {
     public Http.Response rotate(Machine node, Database database) {
         int restores = history.clusterRestores();
         String old = database.token();
+        String uuid = database.uuid();
+        long requestedNanos = cluster.scheduler().nowNanos();
         Http.Response response = send(node, "POST", "reset-password/" + database.uuid(), Map.of());
-        revoke(old, response.outcome(), restores);
- if (response.outcome() == Outcome.OK) {
- found(database, response.json());
+        revoke(old, response.outcome(), restores, uuid, requestedNanos);
+        if (response.outcome() == Outcome.OK) {
+            found(database, response.json());
         }
         return response;
     }
@@ -100,11 +102,13 @@ public final class Owner {
     public Http.Response delete(Machine node, Database database) {
         int restores = history.clusterRestores();
         String old = database.token();
+        String uuid = database.uuid();
+        long requestedNanos = cluster.scheduler().nowNanos();
         deleting.add(database.label());
         Http.Response response = send(node, "DELETE", "database/" + database.uuid(), Map.of());
         deleting.remove(database.label());
         promise(deletions, database.label(), response.outcome(), restores);
-        revoke(old, response.outcome(), restores);
+        revoke(old, response.outcome(), restores, uuid, requestedNanos);
         if (response.outcome() == Outcome.OK) {
             database.gone();
         }
@@ -120,8 +124,9 @@ public final class Owner {
 
     public Outcome deleteUser(Machine node, Database database) {
         int restores = history.clusterRestores();
+        long requestedNanos = cluster.scheduler().nowNanos();
         Outcome outcome = call(node, database, "ACL DELUSER guest");
-        revoke(guestOf(database), outcome, restores);
+        revoke(guestOf(database), outcome, restores, "DELUSER", requestedNanos);
         return outcome;
     }
 
@@ -130,10 +135,10 @@ public final class Owner {
         return database.name() + "/guest " + PASSWORD;
     }
 
-    private void revoke(String login, Outcome outcome, int restores) {
+    private void revoke(String login, Outcome outcome, int restores, String mark, long requestedNanos) {
         promise(revokedLogins, login, outcome, restores);
         if (outcome == Outcome.OK) {
-            history.revoke(login);
+            history.revoke(login, mark, requestedNanos);
         }
     }
 
@@ -168,7 +173,8 @@ public final class Owner {
 
     /** Whether a deletion may have removed its data, even if something has brought the database back. */
     public boolean mayHaveDeleted(Database database) {
-        return deleting.contains(database.label()) || outcomeOf(deletions, database.label()).orElse(Outcome.FAIL) != Outcome.FAIL;
+        return deleting.contains(database.label())
+                || outcomeOf(deletions, database.label()).orElse(Outcome.FAIL) != Outcome.FAIL;
     }
 
     private void found(Database database, JsonNode record) {

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 
 /** The runbook "Replay the lost writes". It decides against every write that is held back. */
 public final class Replays {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private final Cluster cluster;
     private final Admin admin;

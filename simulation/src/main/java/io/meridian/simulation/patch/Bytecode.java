@@ -31,7 +31,8 @@ final class Bytecode {
 
     /** The JVM always verifies a class that is redefined. */
     static final ClassFile VERIFIABLE_FILES = ClassFile.of(ClassFile.ClassHierarchyResolverOption.of(
-            ClassHierarchyResolver.ofResourceParsing(ClassLoader.getSystemClassLoader()).cached()));
+            ClassHierarchyResolver.ofResourceParsing(ClassLoader.getSystemClassLoader())
+                    .cached()));
 
     private Bytecode() {}
 
@@ -43,7 +44,7 @@ final class Bytecode {
         return (type, element) -> {
             List<CodeTransform> all = element instanceof MethodModel method ? transforms.apply(method) : List.of();
             if (element instanceof MethodModel method && !all.isEmpty()) {
-                
+
                 type.transformMethod(method, (changed, part) -> {
                     // A redefinition may add or remove a lambda only if its method is final.
                     if (part instanceof AccessFlags flags
@@ -51,10 +52,12 @@ final class Bytecode {
                             && !flags.has(AccessFlag.STATIC)) {
                         changed.withFlags(flags.flagsMask() | ClassFile.ACC_FINAL);
                     } else if (part instanceof CodeModel code) {
- changed.transformCode(code, all.stream().reduce(CodeTransform::andThen).orElseThrow());
-} else {
- changed.with(part);
-}
+                        changed.transformCode(
+                                code,
+                                all.stream().reduce(CodeTransform::andThen).orElseThrow());
+                    } else {
+                        changed.with(part);
+                    }
                 });
             } else {
                 type.with(element);

@@ -178,6 +178,11 @@ final class JdkChanges {
 
     /** The common pool's threads park in the JVM, and all processes would share them. */
     private void pools() {
+        // The executor knows the platform thread that it has started, and not the stand-in.
+        change(
+                "java/util/concurrent/ThreadPerTaskExecutor$TaskRunner",
+                "run(",
+                replacingCalls("currentThread", code -> hook(code, "currentThread", "()Ljava/lang/Thread;")));
         // This registry serves thread dumps. With equal identity hashes, each new pool would scan all earlier ones.
         change(
                 "jdk/internal/vm/ThreadContainers",

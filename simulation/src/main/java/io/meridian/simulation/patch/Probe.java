@@ -20,6 +20,7 @@ public enum Probe {
     REPAIRING("io/meridian/store/segment/repair/ReplicaRepair", "beforeChunk"),
     CONFIGURED("com/alipay/sofa/jraft/core/NodeImpl", "unsafeApplyConfiguration"),
     PROPOSED("io/meridian/router/route/InternalProposer", "send"),
+    DATABASE_OPENED("io/meridian/engine/database/OpenDatabases", "put"),
     RECOVERED("io/meridian/store/backup/Recovery$Recovered", "<init>"),
     ELECTED("io/meridian/store/raft/Applier", "onLeaderStart"),
     SNAPSHOT_BEGUN("io/meridian/store/raft/Applier", "onSnapshotSave"),

@@ -39,7 +39,11 @@ public final class Reach {
         code.visitLdcInsn(className);
         code.visitLdcInsn(count);
         code.visitMethodInsn(
-                Opcodes.INVOKESTATIC, Reach.class.getName().replace('.', '/'), "probes", "(JLjava/lang/String;I)[Z", false);
+                Opcodes.INVOKESTATIC,
+                Reach.class.getName().replace('.', '/'),
+                "probes",
+                "(JLjava/lang/String;I)[Z",
+                false);
         return 4;
     }
 

@@ -4,6 +4,7 @@ package io.meridian.simulation.patch;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.classfile.ClassElement;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.ClassTransform;
@@ -12,6 +13,7 @@ import java.lang.classfile.CodeElement;
 import java.lang.classfile.CodeTransform;
 import java.lang.classfile.Instruction;
 import java.lang.classfile.Label;
+import java.lang.classfile.MethodModel;
 import java.lang.classfile.instruction.ConstantInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.classfile.instruction.ReturnInstruction;
@@ -31,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -106,14 +109,20 @@ public final class RewritingLoader extends URLClassLoader {
                 Class<?> loaded = findLoadedClass(name);
                 if (loaded != null && !Objects.equals(replacements.get(name), next.get(name))) {
                     byte[] bytes = read(name, next);
-                    if (!initializerOf(bytes).equals(initializerOf(read(name, replacements)))) {
+                    byte[] old = read(name, replacements);
+                    if (!initializerOf(bytes).equals(initializerOf(old))) {
                         return false;
+                    }
+                    byte[] between = withoutChangedLambdas(old, bytes);
+                    if (between.length != old.length) {
+                        redefine(List.of(
+                                new ClassDefinition(loaded, rewrite(name, between, Bytecode.VERIFIABLE_FILES))));
                     }
                     changed.add(new ClassDefinition(loaded, rewrite(name, bytes, Bytecode.VERIFIABLE_FILES)));
                 }
             }
             replacements = Map.copyOf(next);
-            Objects.requireNonNull(instrumentation).redefineClasses(changed.toArray(ClassDefinition[]::new));
+            redefine(changed);
             return true;
         } catch (NoSuchFileException
                 | ClassNotFoundException
@@ -122,6 +131,25 @@ public final class RewritingLoader extends URLClassLoader {
                 | LinkageError _) {
             return false;
         }
+    }
+
+    private static void redefine(List<ClassDefinition> classes)
+            throws ClassNotFoundException, UnmodifiableClassException {
+        Objects.requireNonNull(instrumentation).redefineClasses(classes.toArray(ClassDefinition[]::new));
+    }
+
+    /** One redefinition cannot make a lambda's method static, or the reverse, but two can remove and add it. */
+    private static byte[] withoutChangedLambdas(byte[] old, byte[] next) {
+        List<MethodModel> methods = ClassFile.of().parse(next).methods();
+        Predicate<ClassElement> changes = element -> element instanceof MethodModel method
+                && methods.stream()
+                        .anyMatch(other -> other.methodName().equals(method.methodName())
+                                && other.methodType().equals(method.methodType())
+                                && other.flags().flagsMask() != method.flags().flagsMask());
+        ClassModel model = ClassFile.of().parse(old);
+        return model.elementStream().anyMatch(changes)
+                ? ClassFile.of().transformClass(model, ClassTransform.dropping(changes))
+                : old;
     }
 
     /** The instructions of a class's static initializer, which a redefinition does not run again. */

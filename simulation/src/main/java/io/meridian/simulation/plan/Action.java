@@ -119,7 +119,7 @@ public enum Action {
     /** Whether it can keep a node from answering. */
     public boolean hindersNodes() {
         return (isFault() || this == UPGRADE)
- && !List.of(CLOCK_SKEW, COLD_VALUES, LAGGING_LOG, STALLED_REPAIR, BACKUP_OUTAGE)
+                && !List.of(CLOCK_SKEW, COLD_VALUES, LAGGING_LOG, STALLED_REPAIR, BACKUP_OUTAGE)
                         .contains(this);
     }
 

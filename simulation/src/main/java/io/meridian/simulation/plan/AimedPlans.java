@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.simulation.plan;
 
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -13,19 +11,6 @@ import java.util.stream.Stream;
 final class AimedPlans {
     private static final List<List<Integer>> WITH_BYSTANDER =
             List.of(List.of(1, 1, 1), List.of(1, 1, 1), List.of(1, 1, 1), List.of(3, 1, 1));
-
-    /** The actions whose effects span groups or replicas, or that a failover must not undo. */
-    private static final List<Action> INTERRUPTED = List.of(
-            Action.REBALANCE,
-            Action.MOVE,
-            Action.MOVE,
-            Action.PLACE_PREFIX,
-            Action.RELOCATE,
-            Action.CREATE,
-            Action.DAMAGED_SLEEP_FILE,
-            Action.BACK_UP_DATABASE,
-            Action.RESTORE_DATABASE,
-            Action.RESTORE_DATABASE);
 
     /** What a region that is cut off may accept, although its failover loses it. */
     private static final List<Action> DIVERGING = List.of(
@@ -42,19 +27,6 @@ final class AimedPlans {
             Action.MOVE,
             Action.CHANGE_MEMBERS);
 
-    /** What leaves the survivors of a failover behind. */
-    private static final List<Action> LAGS = List.of(
-            Action.LAGGING_LOG,
-            Action.LAGGING_LOG,
-            Action.LAGGING_LOG,
-            Action.REGION_PARTITION,
-            Action.NODE_PARTITION,
-            Action.CRASH,
-            Action.CRASH,
-            Action.STALLED_REPAIR,
-            Action.STALLED_REPAIR,
-            Action.SLOW_LINK);
-
     private static final List<Action> LAGS_OF_MOVES = List.of(
             Action.NODE_PARTITION,
             Action.NODE_PARTITION,
@@ -62,29 +34,57 @@ final class AimedPlans {
             Action.LAGGING_LOG,
             Action.STALLED_REPAIR);
 
-    /** No change of the topology begins during an outage, but these lags let it. */
-    private static final Set<Action> QUIET_LAGS = EnumSet.of(Action.LAGGING_LOG, Action.STALLED_REPAIR);
-
-
     private AimedPlans() {}
 
-    /** An operation, something that leaves a region behind, and a failover in one of the operation's states. */
+    /** An operation that takes several steps, the loss of what it depends on between two of them, and one more step. */
     static Plan interruption(Draft draft) {
-        Action operation = draft.oneOf(INTERRUPTED);
-        Action lag = draft.oneOf(LAGS);
+        Action operation = draft.oneOf(List.of(Action.CREATE, Action.RESTORE_DATABASE, Action.MOVE));
         draft.prepareFor(List.of(operation));
-        Step lagging = draft.step(Trigger.AT_ONCE, draft.upTo(1_000), lag).at(Target.BYSTANDER).lasting(draft.random.nextInt(4_000, 20_000));
-        if (QUIET_LAGS.contains(lag)) {
-            draft.add(lagging);
+        draft.add(draft.step(Trigger.IDLE, draft.upTo(2_000), operation).at(Target.METADATA_LEADER));
+        if (operation == Action.RESTORE_DATABASE) {
+            draft.add(draft.step(Trigger.BACKUP_OPENED, Action.BACKUP_OUTAGE));
+            return withLastStep(draft, draft.anyNodes());
         }
-        draft.add(draft.step(Trigger.AT_ONCE, draft.upTo(2_000), operation));
-        if (!QUIET_LAGS.contains(lag) && draft.random.nextBoolean()) {
-            draft.add(lagging);
-        }
-        draft.add(draft.step(draft.nextTrigger(Action.FAILOVER), Action.FAILOVER));
+        boolean isMove = operation == Action.MOVE;
+        draft.add(draft.step(
+                        isMove
+                                ? draft.oneOf(
+                                        List.of(Trigger.SOURCE_LEFT, Trigger.TARGET_SERVING, Trigger.TARGET_SERVING))
+                                : Trigger.DATABASE_OPENED,
+                        draft.upTo(3),
+                        Action.FAILOVER)
+                .at(isMove ? Target.TRIGGER : Target.METADATA_LEADER)
+                .lasting(draft.random.nextInt(16_000, 30_000)));
+        // This also keeps the lost region running.
+        draft.add(draft.step(Trigger.AT_ONCE, draft.oneOf(List.of(Action.BACK_UP_DATABASE, Action.SLEEP)))
+                .at(Target.LOST_REGION));
+        draft.add(draft.step(
+                Trigger.EPOCH_BEGUN, draft.random.nextInt(2_000, 8_000), isMove ? Action.MOVE : Action.RELOCATE));
+        return draft.plan(isMove ? List.of(1, 1, 1) : List.of(1, 1), List.of());
+    }
+
+    /** A region that lacks a part of the data that its log implies, a failover to it, and one more step. */
+    static Plan failoverToLaggard(Draft draft) {
+        Action fault = draft.oneOf(List.of(Action.FULL_DISK, Action.DAMAGED_SLEEP_FILE));
+        boolean isDamage = fault != Action.FULL_DISK;
+        draft.add(draft.step(Trigger.IDLE, draft.upTo(2_000), fault)
+                .at(Target.BYSTANDER)
+                .lasting(isDamage ? 300 : draft.random.nextInt(4_000, 7_000)));
+        draft.add(
+                isDamage
+                        ? draft.step(Trigger.SNAPSHOT_REQUESTED, 0, Action.LAGGING_LOG)
+                                .lasting(draft.random.nextInt(4_000, 8_000))
+                        : draft.step(Trigger.AT_ONCE, 0, Action.STALLED_REPAIR)
+                                .lasting(draft.random.nextInt(8_000, 14_000)));
+        draft.add(draft.step(Trigger.AT_ONCE, draft.random.nextInt(1_000, 4_000), Action.FAILOVER)
+                .at(Target.DATABASE_LEADER));
+        return withLastStep(draft, isDamage ? List.of(1, 3) : List.of(1, 1));
+    }
+
+    private static Plan withLastStep(Draft draft, List<Integer> nodes) {
         Action last = draft.oneOf(draft.random.nextBoolean() ? Action.operations() : Action.faults());
-        draft.add(draft.step(draft.nextTrigger(last), last));
-        return draft.plan(draft.anyNodes(), List.of());
+        draft.add(draft.step(Trigger.IDLE, last));
+        return draft.plan(nodes, List.of());
     }
 
     /** A replacement of voters, and an outage of a region in one of its states. */
@@ -96,10 +96,13 @@ final class AimedPlans {
 
     /** A failover, operations in the region that it loses, and one more once the survivors have taken over. */
     static Plan splitBrain(Draft draft) {
-        List<Action> all = Stream.generate(() -> draft.oneOf(DIVERGING)).limit(3).toList();
+        List<Action> all =
+                Stream.generate(() -> draft.oneOf(DIVERGING)).limit(3).toList();
         draft.prepareFor(all);
         Target lost = draft.oneOf(List.of(Target.DATABASE_LEADER, Target.METADATA_LEADER));
-        draft.add(draft.step(Trigger.IDLE, draft.upTo(1_000), Action.FAILOVER).at(lost).lasting(draft.random.nextInt(2_000, 20_000)));
+        draft.add(draft.step(Trigger.IDLE, draft.upTo(1_000), Action.FAILOVER)
+                .at(lost)
+                .lasting(draft.random.nextInt(2_000, 20_000)));
         for (Action action : all.subList(0, 2)) {
             draft.add(draft.step(Trigger.AT_ONCE, 1 + draft.upTo(1_000), action).at(Target.LOST_REGION));
         }
@@ -118,7 +121,8 @@ final class AimedPlans {
                 .at(draft.oneOf(List.of(Target.MOVE_SOURCE, Target.MOVE_SOURCE, Target.TRIGGER)))
                 .lasting(draft.random.nextInt(2_000, 20_000)));
         Action last = draft.oneOf(draft.random.nextBoolean() ? List.of(Action.MOVE) : Action.faults());
-        draft.add(draft.step(Trigger.EPOCH_BEGUN, draft.random.nextInt(8_000), last).at(Target.ANY));
+        draft.add(draft.step(Trigger.EPOCH_BEGUN, draft.random.nextInt(8_000), last)
+                .at(Target.ANY));
         return draft.plan(draft.oneOf(WITH_BYSTANDER), List.of());
     }
 
@@ -128,13 +132,21 @@ final class AimedPlans {
         draft.add(draft.step(Trigger.TARGET_SERVING, draft.random.nextInt(4_000), Action.RESTORE_CLUSTER)
                 .at(draft.oneOf(List.of(Target.MOVE_SOURCE, Target.MOVE_SOURCE, Target.TRIGGER)))
                 .lasting(draft.random.nextInt(2_000, 12_000)));
-        Action last = draft.oneOf(List.of(Action.MOVE, Action.MOVE, Action.PLACE_PREFIX, Action.RELOCATE, Action.FAILOVER));
+        Action last =
+                draft.oneOf(List.of(Action.MOVE, Action.MOVE, Action.PLACE_PREFIX, Action.RELOCATE, Action.FAILOVER));
         draft.add(draft.step(Trigger.ELECTED, draft.random.nextInt(3_000), last));
         return draft.plan(draft.anyNodes(), List.of());
     }
 
     private static void beginMove(Draft draft, List<Action> later) {
-        Action move = draft.oneOf(List.of(Action.MOVE, Action.MOVE, Action.MOVE, Action.PLACE_PREFIX, Action.RELOCATE, Action.RELOCATE, Action.REBALANCE));
+        Action move = draft.oneOf(List.of(
+                Action.MOVE,
+                Action.MOVE,
+                Action.MOVE,
+                Action.PLACE_PREFIX,
+                Action.RELOCATE,
+                Action.RELOCATE,
+                Action.REBALANCE));
         draft.prepareFor(Stream.concat(Stream.of(move), later.stream()).toList());
         draft.add(draft.step(Trigger.IDLE, draft.upTo(1_000), move));
     }

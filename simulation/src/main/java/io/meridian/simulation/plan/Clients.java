@@ -17,6 +17,8 @@ public enum Clients {
     EDGE,
     /** Writes each value to a key of every type, and reads them all back. */
     TYPES,
+    /** Reads a key at several nodes while it expires, and extends it at the last moment. */
+    EXPIRY,
     /** Appends, publishes and produces in one transaction. */
     OUTBOX,
     /** Reads the topic as a member of a consumer group. */

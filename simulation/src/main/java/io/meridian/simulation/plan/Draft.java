@@ -41,9 +41,13 @@ final class Draft {
             Trigger.TARGET_SERVING,
             Trigger.SWEEPING);
 
-
     private static final Set<Action> NEEDING_VOTERS = EnumSet.of(
-            Action.LOST_DISK, Action.DAMAGED_SLEEP_FILE, Action.DAMAGED_COLD_FILE, Action.DAMAGED_REPLICA, Action.PAUSED_LEADER);
+            Action.LOST_DISK,
+            Action.DAMAGED_SLEEP_FILE,
+            Action.DAMAGED_COLD_FILE,
+            Action.DAMAGED_REPLICA,
+            Action.MISSING_VOLUME,
+            Action.PAUSED_LEADER);
 
     /** What ends a process, or fails its next write. */
     private static final Set<Action> AT_FAILPOINTS =
@@ -55,13 +59,16 @@ final class Draft {
 
     final SplittableRandom random;
     private final long seed;
+    private final boolean strays;
     private final List<Step> steps = new ArrayList<>();
     /** Most steps concern this database, so that they meet. */
     private int database;
 
     private int prepared;
 
-    Draft(long seed) {
+    /** @param strays whether some steps concern another database than the others, and groups often survive a region */
+    Draft(long seed, boolean strays) {
+        this.strays = strays;
         this.seed = seed;
         this.random = new SplittableRandom(seed).split();
     }
@@ -82,6 +89,9 @@ final class Draft {
             before.add(Action.BACK_UP_CLUSTER);
         }
         if (actions.contains(Action.RESTORE_DATABASE)) {
+            if (random.nextBoolean()) {
+                before.add(Action.PLACE_PREFIX);
+            }
             before.add(Action.BACK_UP_DATABASE);
         }
         if (random.nextInt(4) == 0) {
@@ -124,8 +134,8 @@ final class Draft {
                 case FAILOVER ->
                     likely.addAll(List.of(
                             Trigger.LOG_FROZEN, Trigger.EPOCH_BEGUN, Trigger.EPOCH_BEGUN, Trigger.TOPOLOGY_CHANGED));
-                case CHANGE_MEMBERS, SWITCHOVER, CREATE ->
-                    likely.addAll(List.of(Trigger.TOPOLOGY_CHANGED, Trigger.ELECTED));
+                case CREATE -> likely.add(Trigger.DATABASE_OPENED);
+                case CHANGE_MEMBERS, SWITCHOVER -> likely.addAll(List.of(Trigger.TOPOLOGY_CHANGED, Trigger.ELECTED));
                 case REPLACE_VOTERS -> likely.addAll(Collections.nCopies(4, Trigger.VOTERS_CHANGING));
                 case CRASH, RESTART, POWER_LOSS, RESTORE_CLUSTER -> likely.add(Trigger.ELECTED);
                 case LOST_DISK -> likely.add(Trigger.SNAPSHOT_REQUESTED);
@@ -135,7 +145,6 @@ final class Draft {
         }
         return oneOf(likely);
     }
-
 
     /** A step with a delay that suits its trigger. */
     Step step(Trigger trigger, Action action) {
@@ -165,14 +174,16 @@ final class Draft {
                 && random.nextBoolean()) {
             target = Target.LOST_REGION;
         }
-        int concerned = random.nextInt(8) == 0 ? random.nextInt(Step.DATABASES) : database;
+        int concerned = strays && random.nextInt(8) == 0 ? random.nextInt(Step.DATABASES) : database;
         if (action == Action.CREATE) {
             concerned = 2;
         } else if (ON_MANAGED.contains(action) && (concerned == 0 || !has(Action.CREATE))) {
             concerned = 1;
         }
         boolean isLong = LASTING.contains(action) || random.nextInt(6) == 0;
-        int millis = isLong ? random.nextInt(2_000, 15_000) : random.nextInt(300, 4_000);
+        int millis = isLong
+                ? random.nextInt(action == Action.STALLED_REPAIR ? 8_000 : 2_000, 15_000)
+                : random.nextInt(300, 4_000);
         return new Step(trigger, delayMillis, action, target, concerned, random.nextInt(10_000), millis);
     }
 
@@ -181,16 +192,23 @@ final class Draft {
         boolean needsVoters = NEEDING_VOTERS.stream().anyMatch(this::has) || random.nextInt(4) == 0;
         if (has(Action.REPLACE_VOTERS)) {
             // Each leaves a node without a vote.
-            return oneOf(needsVoters ? List.of(List.of(3, 1, 1), List.of(3, 2, 1)) : List.of(List.of(2, 1, 1), List.of(1, 2, 2)));
+            return oneOf(
+                    needsVoters
+                            ? List.of(List.of(3, 1, 1), List.of(3, 2, 1))
+                            : List.of(List.of(2, 1, 1), List.of(1, 2, 2)));
         }
         if (isAboutSurvival()) {
-            return oneOf(needsVoters ? List.of(List.of(3, 1, 1), List.of(2, 1, 3)) : List.of(List.of(1, 1, 1), List.of(2, 2, 1)));
+            return oneOf(
+                    needsVoters
+                            ? List.of(List.of(3, 1, 1), List.of(2, 1, 3))
+                            : List.of(List.of(1, 1, 1), List.of(2, 2, 1)));
         }
         return oneOf(needsVoters ? WITH_THREE_VOTERS : SMALL);
     }
 
     private boolean isAboutSurvival() {
-        return Stream.of(Action.CHANGE_SURVIVAL, Action.REPLACE_VOTERS, Action.REGION_OUTAGE).anyMatch(this::has);
+        return Stream.of(Action.CHANGE_SURVIVAL, Action.REPLACE_VOTERS, Action.REGION_OUTAGE)
+                .anyMatch(this::has);
     }
 
     /** @param needed the clients that it has in any case */
@@ -201,7 +219,7 @@ final class Draft {
                 oneOf(List.of(4, 30, 80, 160)),
                 oneOf(List.of(2, 5, 15, 1_800)),
                 random.nextInt(4) != 0,
-                random.nextInt(8) < (isAboutSurvival() ? 1 : 5)
+                random.nextInt(8) < (isAboutSurvival() ? 1 : strays ? 5 : 7)
                         ? Shape.Spread.NONE
                         : oneOf(List.of(Shape.Spread.MANAGED, Shape.Spread.ALL)));
         int spare = nodes.indexOf(3);
@@ -209,7 +227,12 @@ final class Draft {
         if (leavesNodeBroken) {
             // The choice is the number of the machine.
             int machine = nodes.stream().limit(spare).mapToInt(count -> count).sum() + random.nextInt(3);
-            steps.add(new Step(Trigger.AT_ONCE, upTo(5_000), Action.CRASH, Target.ANY, database, machine, 300));
+            steps.add(
+                    strays && random.nextBoolean() ? prepared : steps.size(),
+                    new Step(Trigger.AT_ONCE, upTo(3_000), Action.CRASH, Target.ANY, database, machine, 300));
+        } else if (random.nextInt(4) == 0) {
+            // The checks then see only what snapshots and logs have.
+            steps.add(step(Trigger.IDLE, upTo(2_000), Action.BLACKOUT).lasting(300));
         }
         if (nodes.equals(List.of(1)) && !has(Action.UPGRADE)) {
             // First, so that the other steps meet its amendments in the logs and the archive.
@@ -218,7 +241,14 @@ final class Draft {
         if (random.nextInt(3) == 0) {
             steps.addFirst(new Step(Trigger.IDLE, 0, Action.COLD_VALUES, Target.ANY, database, 0, 300));
         }
-        return new Plan(seed, new Tuning(random.nextInt(1, 1_000_000)), shape, random.nextInt(10_000), clients(needed), leavesNodeBroken, steps);
+        return new Plan(
+                seed,
+                new Tuning(random.nextInt(1, 1_000_000)),
+                shape,
+                random.nextInt(10_000),
+                clients(needed),
+                leavesNodeBroken,
+                steps);
     }
 
     private List<Clients> clients(List<Clients> needed) {
@@ -228,8 +258,9 @@ final class Draft {
             // The rarer ones cost the most real time.
             int percent = switch (kind) {
                 case LARGE_VALUE, EDGE, TENANTS, ANONYMOUS -> 8;
-                case SEARCH, CONSUMER_GROUP, SCHEDULE, OUTBOX -> 20;
-                case KEYS, QUEUE, TOPICS, BALANCED, MIXED, TYPES -> 40;
+                case CONSUMER_GROUP, SCHEDULE -> 12;
+                case SEARCH, OUTBOX, EXPIRY -> 25;
+                case KEYS, QUEUE, TOPICS, BALANCED, MIXED, TYPES -> 33;
             };
             if (random.nextInt(100) < percent) {
                 clients.add(kind);

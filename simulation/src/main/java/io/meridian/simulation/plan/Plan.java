@@ -20,7 +20,13 @@ import java.util.stream.Collectors;
  * @param leavesNodeBroken whether the first node that crashes stays down, if its groups can do without it
  */
 public record Plan(
-        long seed, Tuning tuning, Shape shape, int placement, List<Clients> clients, boolean leavesNodeBroken, List<Step> steps) {
+        long seed,
+        Tuning tuning,
+        Shape shape,
+        int placement,
+        List<Clients> clients,
+        boolean leavesNodeBroken,
+        List<Step> steps) {
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
 
@@ -123,8 +129,8 @@ public record Plan(
                 }
                 """.formatted(
                 seed,
- tuning.seed(),
- JSON.valueToTree(shape),
+                tuning.seed(),
+                JSON.valueToTree(shape),
                 placement,
                 JSON.valueToTree(clients),
                 leavesNodeBroken,

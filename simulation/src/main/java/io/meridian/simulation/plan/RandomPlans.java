@@ -2,41 +2,49 @@
 package io.meridian.simulation.plan;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
- * Draws a plan from a seed. Most are {@link Swarm}s: consecutive even seeds go through all pairs of actions, and odd
- * ones through the themes. The other odd seeds get {@link AimedPlans}.
+ * Draws a plan from a seed. Consecutive seeds take turns between a {@link Swarm} of a theme, an {@linkplain AimedPlans
+ * aimed plan}, and a swarm around the next pair of actions.
  */
 public final class RandomPlans {
-    private static final List<Function<Draft, Plan>> KINDS = Stream.<Function<Draft, Plan>>concat(
-                    Stream.of(
-                            AimedPlans::failoverOfMove,
-                            AimedPlans::splitBrain,
-                            AimedPlans::interruption,
-                            AimedPlans::restoreOfMove,
-                            AimedPlans::failoverOfMove,
-                            AimedPlans::splitBrain,
-                            AimedPlans::interruption,
-                            AimedPlans::outageOfReplacement),
-                    Stream.of(Theme.values()).map(theme -> draft -> Swarm.of(theme, draft)))
-            .toList();
+    /** Of five consecutive seeds, two have a theme, two are aimed, and one has a pair. */
+    private static final int ROUND = 5;
+
+    /** A prime, so that a short campaign does not stay with the pairs of one operation. */
+    private static final int PAIR_STRIDE = 7_919;
+
+    private static final List<Function<Draft, Plan>> AIMED = List.of(
+            AimedPlans::failoverOfMove,
+            AimedPlans::splitBrain,
+            AimedPlans::restoreOfMove,
+            AimedPlans::interruption,
+            AimedPlans::failoverToLaggard,
+            AimedPlans::failoverOfMove,
+            AimedPlans::splitBrain,
+            AimedPlans::restoreOfMove,
+            AimedPlans::interruption,
+            AimedPlans::failoverToLaggard,
+            AimedPlans::failoverOfMove,
+            AimedPlans::splitBrain,
+            AimedPlans::restoreOfMove,
+            AimedPlans::interruption,
+            AimedPlans::outageOfReplacement);
 
     private RandomPlans() {}
 
     public static Plan of(long seed) {
-        Draft draft = new Draft(seed);
-        return pairOf(seed)
-                .map(pair -> Swarm.around(pair, draft))
-                .orElseGet(() -> KINDS.get(Math.floorMod(seed / 2, KINDS.size())).apply(draft));
-    }
 
-    /** The pair that a seed's plan begins with; empty for an odd seed. */
-    public static Optional<Pair> pairOf(long seed) {
-        // The stride is a prime, so that a short campaign does not stay with one operation.
-        return Optional.of(Pair.ALL.get(Math.floorMod(seed / 2 * 7_919, Pair.ALL.size())))
-                .filter(_ -> seed % 2 == 0);
+        long round = Math.floorDiv(seed, ROUND);
+        int place = Math.floorMod(seed, ROUND);
+        Draft draft = new Draft(seed, place % 2 == 0);
+        long turn = 2 * round + place / 2;
+        if (place == ROUND - 1) {
+            return Swarm.around(Pair.ALL.get(Math.floorMod(round * PAIR_STRIDE, Pair.ALL.size())), draft);
+        }
+        return place % 2 == 0
+                ? Swarm.of(Theme.values()[Math.floorMod(turn, Theme.values().length)], draft)
+                : AIMED.get(Math.floorMod(turn, AIMED.size())).apply(draft);
     }
 }

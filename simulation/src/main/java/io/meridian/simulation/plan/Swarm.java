@@ -28,6 +28,9 @@ final class Swarm {
             Action.DAMAGED_COLD_FILE,
             Action.DAMAGED_REPLICA);
 
+    /** These matter only through what happens while they last, so each begins before the other steps. */
+    private static final List<Action> CONDITIONS = List.of(Action.REBALANCE, Action.STALLED_REPAIR);
+
     private Swarm() {}
 
     /** Begins both actions of a pair close together, and adds any others. */
@@ -50,9 +53,7 @@ final class Swarm {
         List<Action> subset = new ArrayList<>(draft.someOf(theme.pools.operations(), draft.random.nextInt(1, 4)));
         subset.addAll(draft.someOf(theme.pools.faults(), draft.random.nextInt(1, 5)));
         List<Action> all = repeated(subset, draft);
-        if (all.remove(Action.REBALANCE)) {
-            all.addFirst(Action.REBALANCE);
-        }
+
         draft.prepareFor(subset);
         keepGoing(all, draft);
         return draft.plan(draft.oneOf(theme.pools.nodes()), theme.pools.clients());
@@ -63,10 +64,17 @@ final class Swarm {
         List<Action> distinct = subset.stream().distinct().toList();
         List<Action> all = new ArrayList<>();
         for (Action action : distinct) {
-            int countMax = ONCE.contains(action) ? 1 : action == Action.FAILOVER ? 2 : Math.clamp(STEPS_MAX / distinct.size(), 1, 4);
+            int countMax = ONCE.contains(action)
+                    ? 1
+                    : action == Action.FAILOVER ? 2 : Math.clamp(STEPS_MAX / distinct.size(), 1, 4);
             all.addAll(Collections.nCopies(1 + draft.random.nextInt(countMax), action));
         }
         Collections.shuffle(all, draft.random);
+        for (Action condition : CONDITIONS) {
+            if (all.remove(condition)) {
+                all.addFirst(condition);
+            }
+        }
         return all;
     }
 
@@ -76,7 +84,8 @@ final class Swarm {
         for (Action action : actions) {
             Trigger trigger = draft.nextTrigger(action);
             int gapMillis = (int) (meanMillis * Math.min(4, draft.random.nextExponential()));
-            draft.add(trigger == Trigger.AT_ONCE ? draft.step(trigger, gapMillis, action) : draft.step(trigger, action));
+            draft.add(
+                    trigger == Trigger.AT_ONCE ? draft.step(trigger, gapMillis, action) : draft.step(trigger, action));
         }
     }
 }

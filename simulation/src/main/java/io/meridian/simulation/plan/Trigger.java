@@ -17,6 +17,8 @@ public enum Trigger {
     /** A group begins to delete its old keys. */
     SWEEPING,
     TOPOLOGY_CHANGED,
+    /** A replica applies the opening of a managed database, or a change of its settings. */
+    DATABASE_OPENED,
     /** A leader appends the joint configuration of a change of voters, or the one that follows it. */
     VOTERS_CHANGING,
     /** A failover has frozen a log, and is about to record its end. */
@@ -25,7 +27,7 @@ public enum Trigger {
     EPOCH_BEGUN,
     ELECTED,
     SNAPSHOT_BEGUN,
-    /** A replica begins to fetch the leader's snapshot. */
+    /** A replica begins to fetch a peer's snapshot, because it lags or cannot read a file. */
     SNAPSHOT_REQUESTED,
     /**
      * A node is about to create, sync, rename or delete a file, or has just synced one. Each such step of a file counts
@@ -44,7 +46,7 @@ public enum Trigger {
                         choice / 2,
                         switch (this) {
                             case FAILPOINT -> choice % 2 == 0 ? 15 : 80;
- case PROPOSED -> choice % 2 == 0 ? 3 : 8;
+                            case PROPOSED -> choice % 2 == 0 ? 3 : 8;
                             case BACKUP_OPENED, PARTLY_LOADED -> 3;
                             case VOTERS_CHANGING -> 2;
                             default -> 1;

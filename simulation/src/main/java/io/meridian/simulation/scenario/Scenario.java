@@ -7,6 +7,7 @@ import io.meridian.simulation.check.BackupCheck;
 import io.meridian.simulation.check.DurabilityWatch;
 import io.meridian.simulation.check.History;
 import io.meridian.simulation.check.LostWrites;
+import io.meridian.simulation.check.MemberWatch;
 import io.meridian.simulation.check.ReplicaWatch;
 import io.meridian.simulation.check.Write;
 import io.meridian.simulation.check.WriteCheck;
@@ -68,6 +69,7 @@ final class Scenario {
     private final People people;
     private final Workload workload;
     private final Steps steps;
+    private final MemberWatch members;
     private final Recovery recovery;
     private final Replays replays;
     private final Map<Threshold, Integer> thresholds = new HashMap<>();
@@ -84,8 +86,9 @@ final class Scenario {
 
         Admin admin = new Admin(cluster);
         this.owner = new Owner(cluster, history, databases);
- this.durability = new DurabilityWatch(cluster, history, owner::mayHaveDeleted);
- this.replicas = new ReplicaWatch(cluster, history, signals, durability);
+        this.durability = new DurabilityWatch(cluster, history, owner::mayHaveDeleted);
+        this.members = new MemberWatch(plan, cluster, history);
+        this.replicas = new ReplicaWatch(cluster, history, signals, durability, members);
         this.people = new People(cluster, history);
         this.workload = new Workload(plan, cluster, history, owner);
         this.steps =
@@ -147,6 +150,9 @@ final class Scenario {
 
         @Override
         public void reach(String failpoint) {
+            if (failpoint.startsWith("create ") && failpoint.endsWith("/recovery")) {
+                signals.fire(Trigger.SNAPSHOT_REQUESTED);
+            }
             signals.reach(failpoint);
         }
 
@@ -201,7 +207,8 @@ final class Scenario {
     }
 
     private void play() {
-        timeline.add("settings: " + cluster.configuration().drawnSettings() + (cluster.isOperatorHasty() ? "; the operator is hasty" : ""));
+        timeline.add("settings: " + cluster.configuration().drawnSettings()
+                + (cluster.isOperatorHasty() ? "; the operator is hasty" : ""));
         if (!cluster.start()) {
             throw Invariant.LIVENESS.violated("a new cluster does not become ready");
         }
@@ -218,6 +225,7 @@ final class Scenario {
         timeline.add("the steps have ended");
         recovery.awaitHealth();
         if (plan.has(Action.REBALANCE)) {
+            members.requireReplacements();
             recovery.stopRebalancing();
         }
         LostWrites lostWrites = LostWrites.NONE;
@@ -226,15 +234,16 @@ final class Scenario {
             owner.requirePromises();
             people.requirePromises();
             checked()
-                    .forEach(database ->
-                            new WriteCheck(history, database, workload.read(database).values()).requireConfirmedWrites());
+                    .forEach(database -> new WriteCheck(
+                                    history, database, workload.read(database).values())
+                            .requireConfirmedWrites());
             lostWrites = replays.replayAll();
             recovery.awaitHealth();
         }
         check(lostWrites);
         timeline.add("the data has been checked");
- checkBackups();
- cluster.machines().forEach(machine -> machine.disk().requireRenamesSynced());
+        checkBackups();
+        cluster.machines().forEach(machine -> machine.disk().requireRenamesSynced());
     }
 
     /** The cluster remembers which nodes have been irreplaceable. */
@@ -245,6 +254,7 @@ final class Scenario {
                     .filter(database -> database.exists()
                             && now.filter(known -> isSpared(database, known)).isEmpty())
                     .forEach(history::exposeToFailovers);
+            now.ifPresent(known -> members.requirePlacements(known, databases));
             scheduler.sleep(50);
         }
     }
@@ -271,8 +281,9 @@ final class Scenario {
     private void checkBackups() {
         boolean isContinuous = plan.shape().retainsLog()
                 && history.isUnbroken()
-                && Stream.of(Action.CLOCK_SKEW, Action.LOST_DISK, Action.DAMAGED_REPLICA).noneMatch(plan::has);
-        new BackupCheck(cluster, isContinuous).requireAll();
+                && Stream.of(Action.CLOCK_SKEW, Action.LOST_DISK, Action.DAMAGED_REPLICA)
+                        .noneMatch(plan::has);
+        new BackupCheck(cluster, isContinuous, !replicas.moveStepsNanos().isEmpty()).requireAll();
         steps.restoreBackups(checked()::contains, backup -> {
             Database database = backup.database();
             // Reading a topic adds a record to it.
@@ -298,8 +309,7 @@ final class Scenario {
                     Stream.concat(contents.values().stream(), workload.settledMessages(database).stream())
                             .toList());
             long deadline = scheduler.nowNanos() + DELIVERY_TIMEOUT.toNanos();
-            while (scheduler.nowNanos() < deadline
-                    && awaitsMessages(current.get(), lostWrites)) {
+            while (scheduler.nowNanos() < deadline && awaitsMessages(current.get(), lostWrites)) {
                 scheduler.sleep(500);
             }
             WriteCheck check = current.get();
@@ -311,17 +321,16 @@ final class Scenario {
         // A failover may forget a new database, but not its writes.
         databases.stream()
                 .filter(owner::hasDisappeared)
-                .forEach(database -> new WriteCheck(
-                                history,
-                                database,
-                                workload.settledMessages(database))
-                        .requireAll(lostWrites));
+                .forEach(database ->
+                        new WriteCheck(history, database, workload.settledMessages(database)).requireAll(lostWrites));
         recovery.verify();
     }
 
     private static boolean awaitsMessages(WriteCheck check, LostWrites lostWrites) {
         List<Write> missing = check.lost(lostWrites);
-        return missing.isEmpty() ? check.lacksMessageOfTransaction() : missing.stream().allMatch(write -> write.kind() == Clients.QUEUE);
+        return missing.isEmpty()
+                ? check.lacksMessageOfTransaction()
+                : missing.stream().allMatch(write -> write.kind() == Clients.QUEUE);
     }
 
     private Report report(Optional<Throwable> failure, boolean keepsTimeline) {

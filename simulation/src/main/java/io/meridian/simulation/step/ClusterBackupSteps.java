@@ -116,6 +116,10 @@ final class ClusterBackupSteps {
                         replicas.moveStepsNanos().stream().filter(step -> step > base.doneNanos() && step < lostNanos))
                 .filter(_ -> attempt.random().nextInt(4) != 0)
                 .orElse(lostNanos - ago);
+        return timeOf(nanos);
+    }
+
+    private static Instant timeOf(long nanos) {
         return ThreadHooks.START.plusMillis(TimeUnit.NANOSECONDS.toMillis(nanos) + 1);
     }
 
@@ -134,8 +138,15 @@ final class ClusterBackupSteps {
         Map<String, Instant> otherTimes = new HashMap<>();
         Machine first = cluster.machinesOf(attempt.target().region()).getFirst();
         Instant other = pointSince(base, Math.max(base.doneNanos(), lostNanos - SLACK_NANOS / 2), attempt);
+        boolean endsBeforeSwitch = cluster.tuning().isRarely("an archive that ends before a switch", 2);
+        if (endsBeforeSwitch) {
+            other = replicas.lastArrivalNanos()
+                    .filter(nanos -> nanos > base.doneNanos())
+                    .map(ClusterBackupSteps::timeOf)
+                    .orElse(other);
+        }
         // As if that region's archive ended early.
-        if (attempt.random().nextBoolean()
+        if ((attempt.random().nextBoolean() || endsBeforeSwitch)
                 && restoreOn(first, base, Optional.of(other), true).state() == Outcome.State.DONE) {
             otherTimes.put(first.region(), other);
         }

@@ -16,6 +16,7 @@ import io.meridian.simulation.cluster.Machine;
 import io.meridian.simulation.operator.Admin;
 import io.meridian.simulation.operator.Owner;
 import io.meridian.simulation.plan.Shape;
+import io.meridian.simulation.plan.Target;
 import io.meridian.simulation.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,7 +80,14 @@ final class DatabaseSteps {
         if (!database.isManaged() || owner.hasCreated(database) || owner.mayHaveDeleted(database)) {
             return Effect.NONE;
         }
-        return effectOf(owner.create(attempt.node(), database, placement(attempt.random())));
+        Map<String, Object> placement = placement(attempt.random());
+        // A creation that is aimed at the metadata group's region has its first group in another.
+        while (attempt.step().target() == Target.METADATA_LEADER
+                && cluster.regions().size() > 1
+                && attempt.node().region().equals(placement.get("primary_region"))) {
+            placement = placement(attempt.random());
+        }
+        return effectOf(owner.create(attempt.node(), database, placement));
     }
 
     private Effect onManaged(Attempt attempt, Function<Database, Effect> action) {
@@ -167,7 +175,10 @@ final class DatabaseSteps {
 
     Effect restore(Attempt attempt) {
         return onManaged(attempt, database -> {
-            DatabaseBackup backup = backups.reversed().stream().filter(made -> made.database().equals(database)).findFirst().orElse(null);
+            DatabaseBackup backup = backups.reversed().stream()
+                    .filter(made -> made.database().equals(database))
+                    .findFirst()
+                    .orElse(null);
             if (backup == null) {
                 return Effect.NONE;
             }
@@ -197,11 +208,15 @@ final class DatabaseSteps {
             }
             history.addBreak();
             Http.Response response = owner.send(
-                    cluster.anyServing(), "POST", "restore-backup/" + database.uuid(), Map.of("backup_id", backup.id()));
+                    cluster.anyServing(),
+                    "POST",
+                    "restore-backup/" + database.uuid(),
+                    Map.of("backup_id", backup.id()));
             if (isFinished(response)) {
                 compare.accept(backup);
             } else if (!mayLackFiles && !(response.status() == 404 && !history.isUnbroken())) {
-                throw Invariant.RESTORES.violated("backup " + backup.id() + " of " + database + " is not restored: " + response);
+                throw Invariant.RESTORES.violated(
+                        "backup " + backup.id() + " of " + database + " is not restored: " + response);
             }
         }
     }

@@ -124,7 +124,9 @@ final class FailoverStep {
         String command = "failover from=" + lost + " to=" + home;
         for (int attempt = 0; attempt < DRY_RUNS_MAX; attempt++) {
             scheduler.sleep(attempt > 0 ? 1_000 : cluster.isOperatorHasty() ? 0 : 3_000);
-            long sinceNanos = scheduler.nowNanos() - FAULT_AFTERMATH_NANOS - faults.healingTime().toNanos();
+            long sinceNanos = scheduler.nowNanos()
+                    - FAULT_AFTERMATH_NANOS
+                    - faults.healingTime().toNanos();
             Machine node = respondingNodeOf(home).orElse(null);
             Admin.Reply dryRun = node == null ? null : admin.run(node, command + " dry-run", PATIENCE);
             if (node == null || dryRun == null || !dryRun.isDone()) {

@@ -17,6 +17,7 @@ import io.meridian.simulation.disk.Disk;
 import io.meridian.simulation.network.Host;
 import io.meridian.simulation.network.LinkFault;
 import io.meridian.simulation.operator.Admin;
+import io.meridian.simulation.plan.Trigger;
 import io.meridian.simulation.runtime.Scheduler;
 import io.meridian.simulation.runtime.SimulatedProcess;
 import io.meridian.store.Store;
@@ -202,7 +203,6 @@ final class Faults {
                 + TimeUnit.MILLISECONDS.toNanos(attempt.step().millis() + 1_000));
         scheduler.sleep(300);
         var _ = admin.call(node, "sleep name=" + database.name());
-        scheduler.sleep(300);
         // A restore may have wiped the disk meanwhile.
         List<Path> damaged = !node.isServing()
                 ? List.of()
@@ -349,8 +349,10 @@ final class Faults {
             for (Machine to : cluster.machines()) {
                 if (!from.equals(to) && attempt.random().nextDouble() < share) {
                     names.add(from + " to " + to);
-                    Runnable repair = add(LinkFault.cut((one, other) -> one.equals(from.host()) && other.equals(to.host())));
-                    var _ = scheduler.after(attempt.random().nextLong(1 + attempt.step().millis() * 1_000_000L), repair);
+                    Runnable repair =
+                            add(LinkFault.cut((one, other) -> one.equals(from.host()) && other.equals(to.host())));
+                    var _ = scheduler.after(
+                            attempt.random().nextLong(1 + attempt.step().millis() * 1_000_000L), repair);
                 }
             }
         }
@@ -487,8 +489,9 @@ final class Faults {
                         topology.move().map(MoveRecord::getTarget).stream())
                 .flatMap(name -> topology.findGroup(GroupId.parse(name)).stream())
                 .forEach(group -> groups.addAll(List.of(group, group)));
-        Group group = attempt.oneOf(groups);
-        String spared = attempt.random().nextInt(4) == 0 ? attempt.oneOf(cluster.regions()) : "";
+        boolean isAimed = attempt.step().trigger() == Trigger.SNAPSHOT_REQUESTED;
+        Group group = isAimed ? groups.getLast() : attempt.oneOf(groups);
+        String spared = !isAimed && attempt.random().nextInt(4) == 0 ? attempt.oneOf(cluster.regions()) : "";
         List<Machine> lagging = cluster.serving().stream()
                 .filter(node ->
                         group.isOn(new NodeId(node.name())) && !node.region().equals(spared))

@@ -41,7 +41,8 @@ record FullDiskStep(Cluster cluster, Faults faults) {
             boolean isUndisturbed = process.isPresent()
                     && process.equals(node.process())
                     && topology.equals(cluster.topology())
-                    && !attempt.activity().hasMet(Action.FULL_DISK, Action.STALL, Action.PAUSED_LEADER, Action.SLOW_SYNC);
+                    && !attempt.activity()
+                            .hasMet(Action.FULL_DISK, Action.STALL, Action.PAUSED_LEADER, Action.SLOW_SYNC);
             if (isUndisturbed) {
                 topology.ifPresent(known -> requireNoRecords(node, known, before));
             }

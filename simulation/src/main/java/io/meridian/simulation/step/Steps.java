@@ -90,7 +90,7 @@ public final class Steps {
         this.admin = parts.admin();
         this.owner = parts.owner();
         this.people = parts.people();
- this.history = parts.history();
+        this.history = parts.history();
         this.replicas = parts.replicas();
         this.signals = parts.signals();
         this.databases = parts.databases();
@@ -166,7 +166,10 @@ public final class Steps {
             }
         }
         var _ = await(Trigger.IDLE, 1);
-        scheduler.sleep(plan.steps().stream().anyMatch(step -> step.action().isFault() || step.action() == Action.FAILOVER) ? faults.healingTime().toMillis() : 0);
+        scheduler.sleep(
+                plan.steps().stream().anyMatch(step -> step.action().isFault() || step.action() == Action.FAILOVER)
+                        ? faults.healingTime().toMillis()
+                        : 0);
     }
 
     /** Restores each backup of a database that has completed, and lets the caller compare the result. */
@@ -201,7 +204,7 @@ public final class Steps {
         Database database = named.exists() || step.action() == Action.CREATE ? named : databases.get(1);
         Action action = step.action();
         boolean isOnce = action.isFault() || action == Action.FAILOVER || action == Action.RESTORE_CLUSTER;
- if (action.hindersNodes() || action == Action.FAILOVER || action == Action.RESTORE_CLUSTER) {
+        if (action.hindersNodes() || action == Action.FAILOVER || action == Action.RESTORE_CLUSTER) {
             replicas.allowLongSwitches();
         }
         Effect effect = Effect.NONE;
@@ -212,7 +215,9 @@ public final class Steps {
             SplittableRandom random = new SplittableRandom(step.choice());
             Activities.Activity activity = activities.begin(action, database);
             Machine target = targetOf(step, database, triggeredAt);
-            Machine node = step.target() == Target.LOST_REGION && target.isServing() ? target : cluster.anyServing();
+            boolean isAimed = step.target() == Target.LOST_REGION
+                    || (step.target() == Target.METADATA_LEADER && action == Action.CREATE);
+            Machine node = isAimed && target.isServing() ? target : cluster.anyServing();
             effect = perform(new Attempt(step, target, node, database, random, activity));
             activity.end(effect);
             cluster.timeline().add("step " + (plan.steps().indexOf(step) + 1) + ", " + action + ": " + effect);
@@ -237,10 +242,10 @@ public final class Steps {
     }
 
     private Optional<String> leaderOf(Database database) {
- return cluster.mainGroupOf(database.name()).flatMap(replicas::leaderOf);
-}
+        return cluster.mainGroupOf(database.name()).flatMap(replicas::leaderOf);
+    }
 
- private Optional<String> bystander(Database database, int choice) {
+    private Optional<String> bystander(Database database, int choice) {
         Topology known = cluster.topology().orElse(null);
         if (known == null) {
             return Optional.empty();
@@ -302,13 +307,18 @@ public final class Steps {
             case BLACKOUT -> faults.blackOut(attempt);
             case FULL_DISK -> new FullDiskStep(cluster, faults).perform(attempt);
             case MEMORY_PRESSURE ->
-                new Filler(cluster, history, databases.getFirst()).fill(Duration.ofMillis(attempt.step().millis()))
+                new Filler(cluster, history, databases.getFirst())
+                                .fill(Duration.ofMillis(attempt.step().millis()))
                         ? Effect.DONE
                         : Effect.NONE;
             case BROKEN_LINKS -> faults.breakLinks(attempt);
             case PAUSED_LEADER ->
                 new PausedLeaderStep(cluster, history, faults)
-                        .perform(attempt, leaderOf(attempt.database()).map(cluster::machine).orElse(attempt.target()));
+                        .perform(
+                                attempt,
+                                leaderOf(attempt.database())
+                                        .map(cluster::machine)
+                                        .orElse(attempt.target()));
             case CRASH -> faults.crash(attempt);
             case RESTART -> faults.restart(attempt);
             case POWER_LOSS -> faults.losePower(attempt);

@@ -44,8 +44,9 @@ final class TopologySteps {
     }
 
     private Effect run(Attempt attempt, String command) {
-        return admin.run(attempt.node(), command, cluster.isOperatorHasty() ? Duration.ofSeconds(1) : PATIENCE).effect();
-}
+        return admin.run(attempt.node(), command, cluster.isOperatorHasty() ? Duration.ofSeconds(1) : PATIENCE)
+                .effect();
+    }
 
     private Stream<Group> groups() {
         return cluster.topology().stream().flatMap(topology -> topology.groups().stream());
@@ -53,11 +54,19 @@ final class TopologySteps {
 
     /** Another group than the database's main one, and not one that was added for a placement. */
     private Optional<String> destination(Attempt attempt) {
-        return cluster.mainGroupOf(attempt.database().name())
-                .flatMap(main ->
-                        attempt.anyOf(groups().filter(group -> !group.tenancy().getIsOnDemand())
-                                .map(group -> group.id().toString())
-                                .filter(group -> !group.equals(main))));
+        return cluster.groupOf(attempt.database()).flatMap(main -> {
+            List<Group> others = groups().filter(group ->
+                            !group.tenancy().getIsOnDemand() && !group.id().equals(main.id()))
+                    .toList();
+            // Moves between regions have the most states. The saved plans keep their destinations.
+            Stream<Group> preferred = others.stream()
+                    .filter(group -> !group.isOnlyForMetadata() && !group.home().equals(main.home()))
+                    .filter(_ ->
+                            !cluster.tuning().isStandard() && attempt.step().choice() % 4 != 0);
+            return attempt.anyOf(preferred)
+                    .or(() -> attempt.anyOf(others.stream()))
+                    .map(group -> group.id().toString());
+        });
     }
 
     private Optional<String> moveCommand(Attempt attempt) {
@@ -106,7 +115,7 @@ final class TopologySteps {
     /** Restarts each node in turn with a configuration that allows the newest feature level. */
     Effect upgrade(Attempt attempt) {
         List<Machine> machines = new ArrayList<>(cluster.initialMachines());
- Collections.shuffle(machines, attempt.random());
+        Collections.shuffle(machines, attempt.random());
         for (Machine machine : machines) {
             cluster.timeline().add("the operator upgrades " + machine);
             machine.shutDownAndHold();

@@ -47,7 +47,12 @@ final class ConsumerGroup {
                 "Kafka-Enable-Auto-Commit: false",
                 "Kafka-Repeat-Uncommitted: true");
         return new Http(cluster.network())
-                .send(cluster.anyServing().address(Machine.REST_PORT), "POST " + path, headers, Http.json(new TreeMap<>(body)), TIMEOUT);
+                .send(
+                        cluster.anyServing().address(Machine.REST_PORT),
+                        "POST " + path,
+                        headers,
+                        Http.json(new TreeMap<>(body)),
+                        TIMEOUT);
     }
 
     /** A failover or a restore may reuse offsets. */
@@ -61,14 +66,18 @@ final class ConsumerGroup {
         for (JsonNode record : records.outcome() == Outcome.OK ? records.json() : List.<JsonNode>of()) {
             long offset = record.path("offset").asLong();
             String value = record.path("value").asText();
-            if (isChecked() && (offset > consumed.size() || !consumed.getOrDefault(offset, value).equals(value))) {
+            if (isChecked()
+                    && (offset > consumed.size()
+                            || !consumed.getOrDefault(offset, value).equals(value))) {
                 throw Invariant.CONSUMER_GROUPS.violated(database + " returns " + record + " after " + consumed);
             }
             consumed.put(offset, value);
             next = offset + 1;
         }
         if (next > committed
-                && send("/commit/readers/one", Map.of("topic", Database.TOPIC, "partition", 0, "offset", next)).outcome() == Outcome.OK) {
+                && send("/commit/readers/one", Map.of("topic", Database.TOPIC, "partition", 0, "offset", next))
+                                .outcome()
+                        == Outcome.OK) {
             committed = next;
         }
     }
@@ -82,9 +91,14 @@ final class ConsumerGroup {
         if (Collections.indexOfSubList(values, read) < 0) {
             throw Invariant.CONSUMER_GROUPS.violated(database + " has returned " + read + ", but has " + values);
         }
-        Supplier<Http.Response> offsets = () -> send("/committed/readers/one", Map.of("topic", Database.TOPIC, "partition", 0));
-        if (!cluster.scheduler().await(() -> offsets.get().json().path(0).path("offset").asLong() >= committed, Duration.ofSeconds(30))) {
-            throw Invariant.CONSUMER_GROUPS.violated(database + " has acknowledged the commit of " + committed + ", but answers " + offsets.get());
+        Supplier<Http.Response> offsets =
+                () -> send("/committed/readers/one", Map.of("topic", Database.TOPIC, "partition", 0));
+        if (!cluster.scheduler()
+                .await(
+                        () -> offsets.get().json().path(0).path("offset").asLong() >= committed,
+                        Duration.ofSeconds(30))) {
+            throw Invariant.CONSUMER_GROUPS.violated(
+                    database + " has acknowledged the commit of " + committed + ", but answers " + offsets.get());
         }
     }
 }

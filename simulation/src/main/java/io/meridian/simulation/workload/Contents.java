@@ -53,9 +53,9 @@ public record Contents(List<Operation> reads, List<String> values) {
                 values.addAll(elements.values());
             }
             values.addAll(session.peek(Database.RETRIED));
- if (session.isHealthy()) {
- values.addAll(session.peek(Database.TYPED));
-}
+            if (session.isHealthy()) {
+                values.addAll(session.peek(Database.TYPED));
+            }
             if (session.isHealthy()) {
                 values.addAll(LargeValue.read(session));
             }

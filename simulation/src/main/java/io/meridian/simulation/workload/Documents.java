@@ -51,7 +51,8 @@ final class Documents {
             case 2, 3 -> session.call("PEXPIRE", key, Integer.toString(random.nextInt(1, 2_000)));
             case 4, 5 -> session.call("DEL", key, "doc:" + last);
             case 6, 7, 8, 9, 10, 11, 12 ->
-                session.call("EVAL", WRITE, "1", key, history.nextValue(), Integer.toString(first), Integer.toString(last));
+                session.call(
+                        "EVAL", WRITE, "1", key, history.nextValue(), Integer.toString(first), Integer.toString(last));
             default -> compare(session, QUERIES.get(random.nextInt(QUERIES.size())));
         }
     }

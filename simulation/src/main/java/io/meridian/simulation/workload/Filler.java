@@ -42,7 +42,8 @@ public record Filler(Cluster cluster, History history, Database database) {
             for (int i = 0; i < KEYS && session.isHealthy(); i++) {
                 String key = prefix + i;
                 String millis = Long.toString(Math.max(1, (expiryNanos - scheduler.nowNanos()) / 1_000_000));
-                if (session.call("SET", key, key + "x".repeat(VALUE_BYTES - key.length()), "PX", millis) instanceof Answer.Value) {
+                if (session.call("SET", key, key + "x".repeat(VALUE_BYTES - key.length()), "PX", millis)
+                        instanceof Answer.Value) {
                     written.add(key);
                 }
                 scheduler.delay(time.toNanos() / KEYS);
@@ -62,7 +63,8 @@ public record Filler(Cluster cluster, History history, Database database) {
         } catch (ConnectException _) {
             return false;
         }
-        cluster.timeline().add(written.size() + " large values were written" + (isRefused ? ", and one was refused" : ""));
+        cluster.timeline()
+                .add(written.size() + " large values were written" + (isRefused ? ", and one was refused" : ""));
         return isRefused || written.size() == KEYS;
     }
 

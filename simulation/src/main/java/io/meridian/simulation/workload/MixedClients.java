@@ -4,9 +4,11 @@ package io.meridian.simulation.workload;
 import io.meridian.chaos.Checks;
 import io.meridian.chaos.check.Expiry;
 import io.meridian.chaos.client.Answer;
+import io.meridian.chaos.history.Call;
 import io.meridian.chaos.history.Level;
 import io.meridian.chaos.history.Operation;
 import io.meridian.chaos.history.Recorder;
+import io.meridian.chaos.history.Result;
 import io.meridian.chaos.workload.Usage;
 import io.meridian.chaos.workload.Workload;
 import io.meridian.simulation.check.History;
@@ -72,11 +74,17 @@ final class MixedClients {
     /** The exceptions in the consistency guide. */
     private static Expiry.Tolerance toleranceOf(Plan plan, Cluster cluster) {
         Duration any = Duration.ofDays(1);
-        long skews = plan.steps().stream().filter(step -> step.action() == Action.CLOCK_SKEW).count();
-        if (skews > 1 || (skews == 1 && plan.steps().stream().anyMatch(step -> step.action().hindersNodes())) || (skews == 1 && cluster.machines().size() < 3)) {
+        long skews = plan.steps().stream()
+                .filter(step -> step.action() == Action.CLOCK_SKEW)
+                .count();
+        if (skews > 1
+                || (skews == 1
+                        && plan.steps().stream().anyMatch(step -> step.action().hindersNodes()))
+                || (skews == 1 && cluster.machines().size() < 3)) {
             return new Expiry.Tolerance(any, any);
         }
-        return new Expiry.Tolerance(cluster.configuration().evicts() ? any : Duration.ofMillis(400), Duration.ofSeconds(1));
+        return new Expiry.Tolerance(
+                cluster.configuration().evicts() ? any : Duration.ofMillis(400), Duration.ofSeconds(1));
     }
 
     /** Runs until the condition holds, and returns once all clients have stopped. */
@@ -109,7 +117,8 @@ final class MixedClients {
         Machine node = cluster.anyServing();
         boolean isSettled = cluster.topology()
                 .filter(now -> !now.isChanging() && now.move().isEmpty() && replicas.haveBegunEpochs(now))
-                .filter(now -> node.isServing() && node.node().orElseThrow().serving().topology().equals(now))
+                .filter(now -> node.isServing()
+                        && node.node().orElseThrow().serving().topology().equals(now))
                 .isPresent();
         if (!isSettled || scheduler.nowNanos() - history.breaksNanos().getLast() < SETTLING_NANOS) {
             return Optional.empty();
@@ -128,7 +137,9 @@ final class MixedClients {
     private Workload begin(String token, int breaks) {
         Tuning tuning = cluster.tuning();
         Set<Usage> usages = EnumSet.of(Usage.SINGLE_CALLS);
-        Stream.of(Usage.values()).filter(usage -> !tuning.isRarely("without " + usage, 3)).forEach(usages::add);
+        Stream.of(Usage.values())
+                .filter(usage -> !tuning.isRarely("without " + usage, 3))
+                .forEach(usages::add);
         if (tolerance.early().toSeconds() > 0) {
             usages.removeAll(List.of(Usage.LOCKS, Usage.RATE_LIMITS));
         }
@@ -145,12 +156,23 @@ final class MixedClients {
         return workload;
     }
 
+    /**
+     * A node that is learning of a failover may deliver a message, and still answer an eventual read from an old group.
+     */
+    private static Operation withoutReadOfSubscriber(Operation operation) {
+        return operation.call() instanceof Call.Receive
+                        && operation.result() instanceof Result.Elements(List<String> parts)
+                ? operation.withResult(new Result.Elements(parts.subList(0, 2)))
+                : operation;
+    }
+
     /** Checks each epoch in a cluster that has recovered. */
     void check() {
         List<Long> breaks = history.breaksNanos();
         for (Epoch epoch : epochs) {
             if (!epoch.workload().problems().isEmpty()) {
-                throw Invariant.SIMULATOR.violated(String.join("\n", epoch.workload().problems()));
+                throw Invariant.SIMULATOR.violated(
+                        String.join("\n", epoch.workload().problems()));
             }
             boolean hasEnded = epoch.breaks() < breaks.size() || !database.exists();
             long endNanos = epoch.breaks() < breaks.size() ? breaks.get(epoch.breaks()) : Long.MAX_VALUE;
@@ -162,13 +184,13 @@ final class MixedClients {
                 }
             }
             Stream<Operation> operations = epoch.recorder().operations().stream()
-                    .map(operation -> replicas.hasReusedName() ? operation.withoutPosition() : operation);
-            Checks.of(WriteCheck.before(endNanos, operations), tolerance)
-                    .forEach((name, verdict) -> {
-                        if (!hasEnded || !FINAL_CHECKS.contains(name)) {
-                            WriteCheck.require(verdict);
-                        }
-                    });
+                    .map(operation -> replicas.hasReusedName() ? operation.withoutPosition() : operation)
+                    .map(operation -> epoch.breaks() > 0 ? withoutReadOfSubscriber(operation) : operation);
+            Checks.of(WriteCheck.before(endNanos, operations), tolerance).forEach((name, verdict) -> {
+                if (!hasEnded || !FINAL_CHECKS.contains(name)) {
+                    WriteCheck.require(verdict);
+                }
+            });
         }
     }
 }

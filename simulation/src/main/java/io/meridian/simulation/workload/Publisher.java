@@ -68,7 +68,9 @@ final class Publisher {
         boolean isOrdered = answers == Receiver.Answers.AT_ONCE && random.nextInt(3) == 0;
         int delay = isOrdered ? 0 : random.nextInt(4);
         List<String> headers = new ArrayList<>(List.of(
-                "Upstash-Retries: " + (answers.isDoomed() ? 1 : 100), "Upstash-Retry-Delay: 1000", "Upstash-Timeout: 2s"));
+                "Upstash-Retries: " + (answers.isDoomed() ? 1 : 100),
+                "Upstash-Retry-Delay: 1000",
+                "Upstash-Timeout: 2s"));
         if (delay > 0) {
             headers.add("Upstash-Delay: " + delay + "s");
         }
@@ -83,8 +85,18 @@ final class Publisher {
             doomed.add(value);
         }
         dueNanos.put(value, callNanos + TimeUnit.SECONDS.toNanos(delay));
-        Http.Response response = send(node, (isOrdered ? "POST /v2/enqueue/ordered/" : "POST /v2/publish/") + url, value, headers);
-        Write write = new Write(database, Clients.QUEUE, "", value, node.name(), callNanos, scheduler.nowNanos(), response.outcome(), response.toString());
+        Http.Response response =
+                send(node, (isOrdered ? "POST /v2/enqueue/ordered/" : "POST /v2/publish/") + url, value, headers);
+        Write write = new Write(
+                database,
+                Clients.QUEUE,
+                "",
+                value,
+                node.name(),
+                callNanos,
+                scheduler.nowNanos(),
+                response.outcome(),
+                response.toString());
         history.add(write);
         if (isOrdered && write.isAcknowledged()) {
             enqueued.add(value);
@@ -94,8 +106,15 @@ final class Publisher {
     /** Creates the schedule, or replaces it with an equal one, as an application does at each start. */
     void schedule() {
         if (scheduledNanos == Long.MAX_VALUE || random.nextInt(10) == 0) {
-            List<String> headers = List.of("Upstash-Cron: @every " + TICK.toSeconds() + "s", "Upstash-Schedule-Id: " + database);
-            if (send(cluster.anyServing(), "POST /v2/schedules/" + receiver.url(Receiver.Answers.AT_ONCE), "tick", headers).outcome() == Outcome.OK) {
+            List<String> headers =
+                    List.of("Upstash-Cron: @every " + TICK.toSeconds() + "s", "Upstash-Schedule-Id: " + database);
+            if (send(
+                                    cluster.anyServing(),
+                                    "POST /v2/schedules/" + receiver.url(Receiver.Answers.AT_ONCE),
+                                    "tick",
+                                    headers)
+                            .outcome()
+                    == Outcome.OK) {
                 scheduledNanos = Math.min(scheduledNanos, scheduler.nowNanos());
             }
         }
@@ -105,7 +124,10 @@ final class Publisher {
     List<String> deadLetters() {
         return doomed.isEmpty()
                 ? List.of()
-                : send(cluster.anyServing(), "GET /v2/dlq?count=100", "", List.of()).json().path("messages").valueStream()
+                : send(cluster.anyServing(), "GET /v2/dlq?count=100", "", List.of())
+                        .json()
+                        .path("messages")
+                        .valueStream()
                         .map(message -> message.path("body").asText())
                         .filter(doomed::contains)
                         .toList();
@@ -116,13 +138,15 @@ final class Publisher {
         for (Receiver.Arrival arrival : receiver.arrivals()) {
             long earlyNanos = dueNanos.getOrDefault(arrival.message().body(), 0L) - arrival.nanos();
             if (haveClocksBeenRight && earlyNanos > SLACK_NANOS) {
-                throw Invariant.DELIVERIES.violated(arrival.message().body() + " arrives " + earlyNanos / 1_000_000 + " ms early");
+                throw Invariant.DELIVERIES.violated(
+                        arrival.message().body() + " arrives " + earlyNanos / 1_000_000 + " ms early");
             }
         }
         if (history.cutNanos(database) < Long.MAX_VALUE) {
             return;
         }
-        List<String> order = receiver.accepted().stream().filter(enqueued::contains).toList();
+        List<String> order =
+                receiver.accepted().stream().filter(enqueued::contains).toList();
         if (!order.equals(enqueued.stream().filter(order::contains).toList())) {
             throw Invariant.DELIVERIES.violated(database + " has enqueued " + enqueued + ", but delivers " + order);
         }

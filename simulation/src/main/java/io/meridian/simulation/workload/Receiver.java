@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.simulation.workload;
 
+import io.meridian.chaos.history.Outcome;
+import io.meridian.simulation.check.Write;
 import io.meridian.simulation.client.HttpMessage;
 import io.meridian.simulation.cluster.Cluster;
 import io.meridian.simulation.cluster.Configuration;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** The destination of all messages of the queue, and a port beside it to which none may go. */
 final class Receiver {
@@ -90,7 +93,8 @@ final class Receiver {
             while (true) {
                 HttpMessage message = HttpMessage.read(socket);
                 boolean isFirst = arrivals.putIfAbsent(
-                                message.headers().getOrDefault("upstash-message-id", ""), new Arrival(message, scheduler.nowNanos()))
+                                message.headers().getOrDefault("upstash-message-id", ""),
+                                new Arrival(message, scheduler.nowNanos()))
                         == null;
                 String status = switch (Answers.valueOf(message.firstLine().split("[ /]+", -1)[1])) {
                     case AT_ONCE -> "200 OK";
@@ -114,6 +118,17 @@ final class Receiver {
     /** The bodies of all messages that it has accepted so far, each once. */
     List<String> accepted() {
         return List.copyOf(accepted);
+    }
+
+    /** A message may be delivered again, but with the same id. */
+    void requireOneMessageEach(List<Write> writes) {
+        Map<String, Long> counts = arrivals.values().stream()
+                .collect(Collectors.groupingBy(arrival -> arrival.message().body(), Collectors.counting()));
+        for (Write write : writes) {
+            if (counts.getOrDefault(write.value(), 0L) > (write.outcome() == Outcome.FAIL ? 0 : 1)) {
+                throw Invariant.DELIVERIES.violated(counts.get(write.value()) + " messages have arrived for " + write);
+            }
+        }
     }
 
     List<Arrival> arrivals() {

@@ -24,7 +24,9 @@ import io.meridian.simulation.runtime.Scheduler;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -39,6 +41,7 @@ final class Session implements AutoCloseable {
     private final int number;
     private final Level level;
     private final String login;
+    private final boolean mayEvict;
     private final List<String> written = new ArrayList<>();
     private Answer last = new Answer.Value("OK");
 
@@ -51,9 +54,23 @@ final class Session implements AutoCloseable {
     }
 
     /** @param login the arguments of AUTH */
-    Session(Cluster cluster, History history, Database database, Machine node, Level level, Duration timeout, String login)
+    Session(
+            Cluster cluster,
+            History history,
+            Database database,
+            Machine node,
+            Level level,
+            Duration timeout,
+            String login)
             throws ConnectException {
-        this(cluster, history, database, node, level, login, new RespClient(cluster.network(), node.address(Machine.RESP_PORT), timeout));
+        this(
+                cluster,
+                history,
+                database,
+                node,
+                level,
+                login,
+                new RespClient(cluster.network(), node.address(Machine.RESP_PORT), timeout));
         if (call(("AUTH " + login).split(" ", -1)) instanceof Answer.Value) {
             var _ = call("MERIDIAN", "CONSISTENCY", level.setting());
         }
@@ -61,8 +78,15 @@ final class Session implements AutoCloseable {
     }
 
     private Session(
-            Cluster cluster, History history, Database database, Machine node, Level level, String login, CommandClient client) {
- this.login = login;
+            Cluster cluster,
+            History history,
+            Database database,
+            Machine node,
+            Level level,
+            String login,
+            CommandClient client) {
+        this.login = login;
+        this.mayEvict = cluster.configuration().evicts();
         this.scheduler = cluster.scheduler();
         this.history = history;
         this.database = database;
@@ -83,8 +107,8 @@ final class Session implements AutoCloseable {
                 database,
                 node,
                 level,
- database.token(),
- new RestClient(new Http(cluster.network()), node.address(Machine.REST_PORT), headers, timeout));
+                database.token(),
+                new RestClient(new Http(cluster.network()), node.address(Machine.REST_PORT), headers, timeout));
     }
 
     Answer call(String... words) {
@@ -133,9 +157,18 @@ final class Session implements AutoCloseable {
     }
 
     /** Has a script append a new value to a key. Only the final contents check such a write. */
-    void appendWith(String script, String key) {
+    void appendWith(String script, String key, String... arguments) {
         String value = history.nextValue();
-        write(Clients.KEYS, key, value, "EVAL", script, "1", key, value);
+        write(
+                Clients.KEYS,
+                key,
+                value,
+                Stream.concat(Stream.of("EVAL", script, "1", key, value), Stream.of(arguments))
+                        .toArray(String[]::new));
+    }
+
+    boolean mayEvict() {
+        return mayEvict;
     }
 
     /** Appends a new value to each list in one transaction. */
@@ -166,22 +199,33 @@ final class Session implements AutoCloseable {
     /**
      * Appends to a list, publishes a message and adds a record, in one transaction.
      *
-     * @param isDoomed whether the record is for a partition that the topic lacks
+     * <p>Sometimes the message or the record is one that must be refused, and then nothing may be applied.
      */
-    void appendWithMessage(String url, boolean isDoomed) {
+    void appendWithMessage(Receiver receiver, SplittableRandom random) {
+        int flaw = random.nextInt(10);
         List<String> values = Stream.generate(history::nextValue).limit(3).toList();
         isReady = false;
-        for (List<String> command : List.of(
-                List.of("MULTI"),
+        List<List<String>> commands = new ArrayList<>(List.of(
                 List.of("RPUSH", Database.RETRIED, values.get(0)),
-                List.of("QUEUE.PUBLISH", url, values.get(1), "RETRIES", "100"),
-                List.of("TOPIC.ADD", Database.TOPIC, values.get(2), "PARTITION", isDoomed ? "7" : "0"))) {
+                List.of("QUEUE.PUBLISH", receiver.url(Receiver.Answers.AT_ONCE), values.get(1), "RETRIES", "100"),
+                List.of("TOPIC.ADD", Database.TOPIC, values.get(2), "PARTITION", flaw == 0 ? "7" : "0")));
+        if (flaw == 1) {
+            commands.add(List.of("QUEUE.PUBLISH", "no-such-url-group", "refused"));
+        } else if (flaw == 2) {
+            commands.add(List.of("TOPIC.ADD", Database.TOPIC, "refused", "PARTITION", "7"));
+        }
+        Collections.shuffle(commands, random);
+        commands.addFirst(List.of("MULTI"));
+        for (List<String> command : commands) {
             if (!(call(command.toArray(String[]::new)) instanceof Answer.Value)) {
                 return;
             }
         }
         long callNanos = scheduler.nowNanos();
-        var _ = call("EXEC");
+        if (call("EXEC") instanceof Answer.Value(List<?> replies)
+                && replies.stream().anyMatch(Answer.Refused.class::isInstance)) {
+            throw Invariant.ACKNOWLEDGED_WRITES.violated(this + " applies a part of " + commands + ": " + replies);
+        }
         record(Clients.KEYS, Database.RETRIED, values.get(0), callNanos);
         record(Clients.QUEUE, "", values.get(1), callNanos);
         record(Clients.TOPICS, Database.TOPIC, values.get(2), callNanos);
@@ -203,8 +247,11 @@ final class Session implements AutoCloseable {
 
     private void record(Clients kind, String key, String value, long callNanos) {
         written.add(value);
-        if (isHealthy() && history.isRevoked(login, callNanos)) {
-            throw Invariant.REVOCATIONS.violated(this + " accepts " + value + " from the revoked login " + login);
+        if (history.isRevoked(login, callNanos)) {
+            history.addUnauthorized(value);
+            if (isHealthy() && !history.hasFailover()) {
+                throw Invariant.REVOCATIONS.violated(this + " accepts " + value + " from the revoked login " + login);
+            }
         }
         history.add(new Write(
                 database,

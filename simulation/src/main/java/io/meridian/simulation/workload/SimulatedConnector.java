@@ -38,12 +38,16 @@ record SimulatedConnector(Cluster cluster, Database database, Optional<Edge> edg
     @Override
     public Map<String, List<String>> regions() {
         return cluster.machines().stream()
-                .collect(Collectors.groupingBy(Machine::region, TreeMap::new, Collectors.mapping(Machine::name, Collectors.toList())));
+                .collect(Collectors.groupingBy(
+                        Machine::region, TreeMap::new, Collectors.mapping(Machine::name, Collectors.toList())));
     }
 
     @Override
     public List<String> voters() {
-        return cluster.serving().stream().filter(cluster::isMember).map(Machine::name).toList();
+        return cluster.serving().stream()
+                .filter(cluster::isMember)
+                .map(Machine::name)
+                .toList();
     }
 
     @Override
@@ -62,7 +66,9 @@ record SimulatedConnector(Cluster cluster, Database database, Optional<Edge> edg
     }
 
     private InetSocketAddress addressOf(String node, int port) {
-        return edges().contains(node) ? edge.orElseThrow().address(port) : cluster.machine(node).address(port);
+        return edges().contains(node)
+                ? edge.orElseThrow().address(port)
+                : cluster.machine(node).address(port);
     }
 
     @Override
@@ -74,16 +80,18 @@ record SimulatedConnector(Cluster cluster, Database database, Optional<Edge> edg
         if (random.nextInt(CONNECTIONS_PER_REST) != 0) {
             return new RespNodeClient(openResp(node, timeout));
         }
-        NodeClient client = new RestNodeClient((path, headers, body) -> post(node, path, headers, body, timeout), database.token());
+        NodeClient client =
+                new RestNodeClient((path, headers, body) -> post(node, path, headers, body, timeout), database.token());
         var _ = client.sync(token, timeout);
         return client;
     }
 
-    private RestNodeClient.Response post(String node, String path, Map<String, String> headers, String body, Duration timeout)
-            throws IOException {
+    private RestNodeClient.Response post(
+            String node, String path, Map<String, String> headers, String body, Duration timeout) throws IOException {
         List<String> lines = new ArrayList<>();
         headers.forEach((name, value) -> lines.add(name + ": " + value));
-        Http.Response response = new Http(cluster.network()).send(addressOf(node, Machine.REST_PORT), "POST " + path, lines, body, timeout);
+        Http.Response response = new Http(cluster.network())
+                .send(addressOf(node, Machine.REST_PORT), "POST " + path, lines, body, timeout);
         if (!response.isAnswered() && response.outcome() == Outcome.UNKNOWN) {
             throw new IOException(response.body());
         }

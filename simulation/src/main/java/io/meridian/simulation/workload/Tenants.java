@@ -46,10 +46,13 @@ final class Tenants {
         databases.add(database);
         List<String> others = new ArrayList<>(cluster.regions());
         String home = others.remove(random.nextInt(others.size()));
-        if (owner.create(cluster.anyServing(), database, Map.of("primary_region", home, "read_regions", others)).outcome() != Outcome.OK) {
+        if (owner.create(cluster.anyServing(), database, Map.of("primary_region", home, "read_regions", others))
+                        .outcome()
+                != Outcome.OK) {
             return;
         }
-        try (Session session = new Session(cluster, history, database, cluster.anyServing(), Level.LINEARIZABLE, TIMEOUT)) {
+        try (Session session =
+                new Session(cluster, history, database, cluster.anyServing(), Level.LINEARIZABLE, TIMEOUT)) {
             if (session.isHealthy() && session.call("DBSIZE") instanceof Answer.Value(Long keys) && keys > 0) {
                 throw Invariant.REVOCATIONS.violated(session + " is new, and has " + keys + " keys");
             }

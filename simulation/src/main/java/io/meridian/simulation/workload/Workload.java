@@ -79,7 +79,10 @@ public final class Workload {
             spawn(() -> mixed.getFirst().run(() -> isStopped));
         }
         if (plan.clients().contains(Clients.TENANTS)) {
-            repeat(databases.getFirst(), Clients.TENANTS, new Tenants(cluster, history, owner, databases, random)::createUseAndDelete);
+            repeat(
+                    databases.getFirst(),
+                    Clients.TENANTS,
+                    new Tenants(cluster, history, owner, databases, random)::createUseAndDelete);
         }
         if (plan.clients().contains(Clients.ANONYMOUS)) {
             new AnonymousClient(cluster, cluster.anyServing()).requireRefusals();
@@ -88,7 +91,8 @@ public final class Workload {
 
     private void start(Database database, Clients kind) {
         Consumer<Runnable> repeat = work -> repeat(database, kind, work);
-        Consumer<Consumer<Session>> repeatSessions = call -> repeat.accept(() -> runSession(database, anyLevel(), call));
+        Consumer<Consumer<Session>> repeatSessions =
+                call -> repeat.accept(() -> runSession(database, anyLevel(), call));
         switch (kind) {
             case KEYS -> {
                 repeat.accept(() -> runSession(database, Level.LINEARIZABLE, this::useKey));
@@ -98,11 +102,21 @@ public final class Workload {
             case TOPICS -> repeatSessions.accept(this::produce);
             case SEARCH -> {
                 repeatSessions.accept(session -> Documents.use(session, history, random));
-                checksAtEachNode.computeIfAbsent(database, _ -> new ArrayList<>()).add(Documents::checkAll);
+                checksAtEachNode
+                        .computeIfAbsent(database, _ -> new ArrayList<>())
+                        .add(Documents::checkAll);
             }
             case TYPES -> {
                 repeatSessions.accept(session -> Types.use(session, random));
-                checksAtEachNode.computeIfAbsent(database, _ -> new ArrayList<>()).add(Types::checkAll);
+                checksAtEachNode
+                        .computeIfAbsent(database, _ -> new ArrayList<>())
+                        .add(Types::checkAll);
+            }
+            case EXPIRY -> {
+                repeat.accept(new ExpiryRace(cluster, history, database, random)::run);
+                checksAtEachNode
+                        .computeIfAbsent(database, _ -> new ArrayList<>())
+                        .add(ExpiryRace::hasRemovedExpiredKeys);
             }
             case LARGE_VALUE -> repeat.accept(() -> appendToLargeValue(database));
             case BALANCED -> {
@@ -112,10 +126,11 @@ public final class Workload {
             }
             case QUEUE -> repeat.accept(publisherOf(database)::publish);
             case SCHEDULE -> repeat.accept(publisherOf(database)::schedule);
-            case OUTBOX ->
-                repeatSessions.accept(session -> session.appendWithMessage(receiver.url(Receiver.Answers.AT_ONCE), random.nextInt(6) == 0));
+            case OUTBOX -> repeatSessions.accept(session -> session.appendWithMessage(receiver, random));
             case CONSUMER_GROUP ->
-                repeat.accept(consumers.computeIfAbsent(database, _ -> new ConsumerGroup(cluster, history, database))::consumeAndCommit);
+                repeat.accept(
+                        consumers.computeIfAbsent(database, _ -> new ConsumerGroup(cluster, history, database))
+                                ::consumeAndCommit);
             case MIXED, EDGE, TENANTS, ANONYMOUS -> {}
         }
     }
@@ -125,12 +140,17 @@ public final class Workload {
     }
 
     private Level anyLevel() {
-        return List.of(Level.SESSION, Level.SESSION, Level.BOUNDED, Level.LINEARIZABLE).get(random.nextInt(4));
+        return List.of(Level.SESSION, Level.SESSION, Level.BOUNDED, Level.LINEARIZABLE)
+                .get(random.nextInt(4));
     }
 
     /** Reads a database of a healthy cluster. */
     public Contents read(Database database) {
-        return Contents.read(cluster, history, database, plan.clients().contains(Clients.TOPICS) || plan.clients().contains(Clients.OUTBOX));
+        return Contents.read(
+                cluster,
+                history,
+                database,
+                plan.clients().contains(Clients.TOPICS) || plan.clients().contains(Clients.OUTBOX));
     }
 
     /** The messages that have been delivered, and those of a database that are dead letters for a reason. */
@@ -146,8 +166,12 @@ public final class Workload {
     /** Runs the clients' own checks of a database that has recovered, and has these values. */
     public void check(Database database, List<String> values) {
         Optional.ofNullable(publishers.get(database))
-                .ifPresent(publisher -> publisher.requireDeliveries(cluster.configuration().hasRightClocks()));
+                .ifPresent(publisher ->
+                        publisher.requireDeliveries(cluster.configuration().hasRightClocks()));
         Optional.ofNullable(consumers.get(database)).ifPresent(consumer -> consumer.requireCommits(values));
+        if (history.cutNanos(database) == Long.MAX_VALUE) {
+            receiver.requireOneMessageEach(history.writesTo(database));
+        }
         checkAtEachNode(database);
     }
 
@@ -162,7 +186,8 @@ public final class Workload {
                 Optional<String> error = Optional.of("");
                 for (int attempt = 0; error.isPresent() && cluster.isMember(node); attempt++) {
                     if (attempt == CHECKS_MAX) {
-                        throw Invariant.LIVENESS.violated(database + " cannot be checked at " + node + ": " + error.get());
+                        throw Invariant.LIVENESS.violated(
+                                database + " cannot be checked at " + node + ": " + error.get());
                     }
                     scheduler.sleep(attempt == 0 ? 0 : 1_000);
                     error = errorOf(check, database, node);
@@ -212,10 +237,13 @@ public final class Workload {
     }
 
     private void runSession(Database database, Level level, Consumer<Session> call) {
-        boolean isGuest = plan.has(Action.REVOKE_USER) && random.nextBoolean() && !history.isRevoked(Owner.guestOf(database), scheduler.nowNanos());
+        boolean isGuest = plan.has(Action.REVOKE_USER)
+                && random.nextBoolean()
+                && (history.hasFailover() || !history.isRevoked(Owner.guestOf(database), scheduler.nowNanos()));
         String login = isGuest ? Owner.guestOf(database) : database.token();
         // A patient client gets the answers that a node gives after an election or a pause.
-        Duration timeout = plan.tuning().isRarely("patient clients", 3) && random.nextBoolean() ? CHECK_TIMEOUT : TIMEOUT;
+        Duration timeout =
+                plan.tuning().isRarely("patient clients", 3) && random.nextBoolean() ? CHECK_TIMEOUT : TIMEOUT;
         try (Session session = new Session(cluster, history, database, cluster.anyServing(), level, timeout, login)) {
             for (int left = random.nextInt(CALLS_PER_SESSION_MAX);
                     left >= 0 && session.isUsable() && isUsed(database);

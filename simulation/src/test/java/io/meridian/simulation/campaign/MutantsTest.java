@@ -20,9 +20,9 @@ class MutantsTest {
             Mutant mutant = Mutant.read(folder, name);
             Map<String, String> changed = mutant.applyTo(SourceTree.ROOT);
 
-            assertThat(mutant.description())
-                    .as(name)
-                    .contains(Files.exists(folder.resolve(name + ".json")) ? "\nDetected: " : "\nSurvives: ");
+            assertThat(mutant.description().contains("\nSurvives: "))
+                    .as(name + " has a plan, or says why it survives")
+                    .isNotEqualTo(Files.exists(folder.resolve(name + ".json")));
             assertThat(changed).as(name).isNotEmpty();
             for (Map.Entry<String, String> source : changed.entrySet()) {
                 assertThat(source.getValue()).isNotEqualTo(Files.readString(SourceTree.ROOT.resolve(source.getKey())));

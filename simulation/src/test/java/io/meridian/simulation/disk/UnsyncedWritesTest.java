@@ -8,6 +8,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ class UnsyncedWritesTest {
         Set<String> outcomes = new HashSet<>();
         for (int seed = 0; seed < 300; seed++) {
             Path path = folder.resolve("file-" + seed);
-            try (UnsyncedWrites unsynced = new UnsyncedWrites(path);
+            try (UnsyncedWrites unsynced = new UnsyncedWrites(path, Optional.empty());
                     RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
                 write(file, unsynced, 0, "a".repeat(1024));
                 long beforeSync = unsynced.count();

@@ -62,13 +62,13 @@ class PlanTest {
     @Test
     void reductionsEndAtTheEmptyPlanOnTwoNodes() {
         Plan plan = RandomPlans.of(1);
- while (!plan.reductions().isEmpty()) {
+        while (!plan.reductions().isEmpty()) {
             plan = plan.reductions().getFirst();
         }
 
         assertThat(plan.steps()).isEmpty();
         assertThat(plan.clients()).isEmpty();
- assertThat(plan.tuning()).isEqualTo(Tuning.STANDARD);
+        assertThat(plan.tuning()).isEqualTo(Tuning.STANDARD);
         assertThat(plan.shape().nodes()).containsExactly(1, 1);
     }
 }

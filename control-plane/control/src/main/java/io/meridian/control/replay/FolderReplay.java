@@ -36,7 +36,7 @@ import java.util.function.IntPredicate;
  */
 final class FolderReplay {
     /** The maximum number of writes per batch; a batch also takes at most half the bytes of an entry. */
-    private static final Threshold BATCH_WRITES_MAX = new Threshold("replayed writes per batch", 256, 2);
+    private static final Threshold BATCH_WRITES_MAX = new Threshold("replayed writes per batch", 256, 16);
 
     private final LostFolder folder;
     private final CommandTable commands;
