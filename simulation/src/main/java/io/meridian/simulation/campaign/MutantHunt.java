@@ -35,10 +35,10 @@ public final class MutantHunt {
     private final List<Failure> withoutMutants = new ArrayList<>();
     private int started;
 
-    /** @param scenario its number in the campaign, from 1 */
+    /** A failure, and the number of its scenario in the campaign, from 1. */
     public record Detection(int scenario, Failure failure) {}
 
-    /** @param folder for the mutants' classes */
+    /** Compiles the mutants' classes into the folder. */
     public MutantHunt(List<Mutant> mutants, Worker.Build build, Path root, Path folder, Consumer<String> progress) {
         this.undetected = new CopyOnWriteArrayList<>(mutants);
         this.build = build;

@@ -2,6 +2,7 @@
 package io.meridian.simulation.check;
 
 import io.meridian.engine.Bytes;
+import io.meridian.metadata.Topology;
 import io.meridian.simulation.cluster.Cluster;
 import io.meridian.simulation.cluster.Database;
 import io.meridian.simulation.cluster.Invariant;
@@ -92,7 +93,9 @@ public final class DurabilityWatch {
                 .results()
                 .forEach(value -> entries.computeIfAbsent(value.group(), _ -> new ArrayList<>())
                         .add(entry));
-        if (text.contains("DELUSER") || UUID.matcher(text).find()) {
+        if ((text.contains("DELUSER") || UUID.matcher(text).find())
+                && cluster.regionsOf(group).size() > 1
+                && cluster.topology().filter(Topology::isChanging).isEmpty()) {
             revoking.put(entry, text);
         }
         List<List<String>> recent = voters.getOrDefault(group, Map.of()).values().stream()
@@ -209,9 +212,9 @@ public final class DurabilityWatch {
 
     /** Requires a move's target to have the acknowledged records that its source is about to give up. */
     void beforeSweep(int database, String source, String target) {
-        Set<String> missing = recordsOf(database, source);
+        Set<String> missing = recordsOf("db-" + database + "-", source, cluster.machines());
         missing.retainAll(records.keySet());
-        missing.removeAll(recordsOf(database, target));
+        missing.removeAll(recordsOf("db-" + database + "-", target, cluster.machines()));
         if (!missing.isEmpty()
                 && cluster.machines().stream()
                         .noneMatch(machine ->
@@ -221,12 +224,37 @@ public final class DurabilityWatch {
         }
     }
 
-    private Set<String> recordsOf(int database, String group) {
+    /** Requires enough of the voters that remain to have the records that all earlier ones had, or their entries. */
+    void beforeRemoval(String group, Set<String> before, Set<String> after) {
+        Set<String> needed = new TreeSet<>(records.keySet());
+        before.forEach(name -> needed.retainAll(recordsOf("db-", group, List.of(cluster.machine(name)))));
+        needed.removeIf(value ->
+                entries.getOrDefault(value, List.of()).stream().anyMatch(entry -> entry.nanos() <= movedNanos));
+        List<Machine> complete = after.stream()
+                .map(cluster::machine)
+                .filter(machine -> {
+                    Set<String> own = recordsOf("db-", group, List.of(machine));
+                    return needed.stream()
+                            .allMatch(value -> own.contains(value)
+                                    || entries.getOrDefault(value, List.of()).stream()
+                                            .anyMatch(entry -> machine.disk().hasLogged(group, entry.start())));
+                })
+                .toList();
+        // One suffices if a voter that leaves is down.
+        boolean areAllUp =
+                before.stream().allMatch(name -> cluster.machine(name).isServing());
+        if (complete.size() < (areAllUp ? after.size() / 2 + 1 : 1)) {
+            throw Invariant.LAST_COPY.violated("group %s goes from %s to %s, of which only %s have its records"
+                    .formatted(group, before, after, complete));
+        }
+    }
+
+    private static Set<String> recordsOf(String prefix, String group, List<Machine> machines) {
         Set<String> values = new TreeSet<>();
-        for (Machine machine : cluster.machines()) {
+        for (Machine machine : machines) {
             machine.disk().sizes(SEGMENTS).keySet().stream()
                     .filter(file -> Disk.groupOf(file.getName(2)).equals(group)
-                            && file.getFileName().toString().startsWith("db-" + database + "-"))
+                            && file.getFileName().toString().startsWith(prefix))
                     .forEach(file ->
                             values.addAll(valuesIn(machine.disk().folder().resolve(file))));
         }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.simulation.check;
 
+import io.meridian.metadata.Group;
+import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeId;
 import io.meridian.metadata.RegionId;
 import io.meridian.metadata.Topology;
@@ -8,10 +10,14 @@ import io.meridian.simulation.cluster.Cluster;
 import io.meridian.simulation.cluster.Database;
 import io.meridian.simulation.cluster.Invariant;
 import io.meridian.simulation.cluster.Machine;
+import io.meridian.simulation.disk.Disk;
 import io.meridian.simulation.plan.Action;
 import io.meridian.simulation.plan.Plan;
+import io.meridian.simulation.plan.Step;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,7 +29,7 @@ import java.util.function.BooleanSupplier;
 /** Checks each change of a group's voters, and what the rebalancer does to the databases' placements. */
 public final class MemberWatch {
     /** By then every node has noticed that another is down. */
-    private static final long NOTICED_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long NOTICED_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private static final Duration REPLACEMENT_TIMEOUT = Duration.ofMinutes(2);
     private static final int REPLICAS_PER_REGION = 3;
@@ -51,11 +57,35 @@ public final class MemberWatch {
             Action.DAMAGED_REPLICA,
             Action.MISSING_VOLUME);
 
+    /** With these, voters may lack records without any change. */
+    private static final List<Action> LOSING_RECORDS = List.of(
+            Action.LOST_DISK,
+            Action.DAMAGED_REPLICA,
+            Action.MISSING_VOLUME,
+            Action.FULL_DISK,
+            Action.DELETE,
+            Action.RESTORE_DATABASE);
+
+    /** These may make a node that runs seem lost. */
+    private static final Set<Action> HIDING = Set.of(
+            Action.NODE_PARTITION,
+            Action.ONE_WAY_PARTITION,
+            Action.PARTIAL_PARTITION,
+            Action.BROKEN_LINKS,
+            Action.SLOW_LINK,
+            Action.STALL,
+            Action.PAUSED_LEADER,
+            Action.FAILED_SYNC,
+            Action.SLOW_SYNC);
+
     private final Plan plan;
     private final Cluster cluster;
     private final History history;
     private final Map<String, Set<String>> voters = new HashMap<>();
     private final Map<Database, Placement> placements = new HashMap<>();
+
+    private final Map<Database, GroupId> pinnedGroups = new HashMap<>();
+    private final Map<GroupId, Set<NodeId>> pinnedVoters = new HashMap<>();
 
     /** @param replicas by region, and at most three */
     private record Placement(RegionId home, int voters, boolean survivesRegion, Map<String, Integer> replicas) {}
@@ -67,7 +97,7 @@ public final class MemberWatch {
     }
 
     /** Checks the voters of a configuration that a leader appends. */
-    void configured(String raftGroup, List<String> names) {
+    void configured(String raftGroup, List<String> names, DurabilityWatch durability) {
         Set<String> now = new TreeSet<>(names);
         Set<String> before = voters.put(raftGroup, now);
         if (before == null || before.equals(now) || !history.isUnbroken()) {
@@ -76,6 +106,9 @@ public final class MemberWatch {
         if (hasMajority(before) && !hasMajority(now)) {
             throw Invariant.MEMBERS.violated(
                     raftGroup + " goes from " + before + " to " + now + ", of which too many are down");
+        }
+        if (!now.containsAll(before) && LOSING_RECORDS.stream().noneMatch(plan::has)) {
+            durability.beforeRemoval(Disk.groupOf(Path.of(raftGroup)), before, now);
         }
         if (isSpread(before) && !isSpread(now) && ENDING_SPREAD.stream().noneMatch(plan::has)) {
             throw Invariant.SURVIVAL.violated(
@@ -121,6 +154,7 @@ public final class MemberWatch {
                                 (count, _) -> Math.min(REPLICAS_PER_REGION, count + 1)));
                 Placement now = new Placement(group.home(), group.voters().size(), group.survivesRegion(), replicas);
                 Placement first = placements.computeIfAbsent(database, _ -> now);
+                requireChoicesKept(topology, database, group);
                 if (!now.home().equals(first.home())
                         || now.voters() < first.voters()
                         || now.survivesRegion() != first.survivesRegion()
@@ -131,6 +165,28 @@ public final class MemberWatch {
                             database + " had " + first + ", and has " + now + " in " + group.id());
                 }
             });
+        }
+    }
+
+    /** A pinned group keeps its voters, except lost ones. A pinned database stays in its group. */
+    private void requireChoicesKept(Topology topology, Database database, Group group) {
+        var pins = topology.record().getRebalancing();
+        if (topology.record().getGroupsList().stream()
+                .anyMatch(known ->
+                        known.getIsPinned() && known.getId().equals(group.id().toString()))) {
+            Set<NodeId> chosen = pinnedVoters.computeIfAbsent(group.id(), _ -> new HashSet<>(group.voters()));
+            chosen.removeIf(voter -> cluster.machine(voter.name()).downNanos() > 0
+                    || plan.steps().stream().map(Step::action).anyMatch(HIDING::contains));
+            if (!group.voters().containsAll(chosen)) {
+                throw Invariant.MEMBERS.violated(
+                        "the pinned group " + group.id() + " had " + chosen + ", and has " + group.voters());
+            }
+        }
+        if (cluster.find(database.uuid())
+                        .filter(found -> pins.getPinnedDatabasesList().contains(found.id()))
+                        .isPresent()
+                && !pinnedGroups.computeIfAbsent(database, _ -> group.id()).equals(group.id())) {
+            throw Invariant.MEMBERS.violated("the pinned " + database + " has moved to " + group.id());
         }
     }
 

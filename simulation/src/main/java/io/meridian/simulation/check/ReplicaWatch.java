@@ -211,6 +211,9 @@ public final class ReplicaWatch implements Hooks.Observer {
                 case REPAIRING -> {
                     repairedChunks++;
                     scheduler.delay(Math.max(0, repairsStalledUntilNanos - scheduler.nowNanos()));
+                    if (cluster.tuning().isRarely("slow repairs", 3)) {
+                        scheduler.sleep(400);
+                    }
                 }
                 case DATABASE_OPENED -> signals.fire(Trigger.DATABASE_OPENED);
                 case PROPOSED -> signals.fire(Trigger.PROPOSED);
@@ -220,7 +223,7 @@ public final class ReplicaWatch implements Hooks.Observer {
                     List<String> voters = ((com.alipay.sofa.jraft.conf.Configuration) arguments[0])
                             .getPeers().stream().map(PeerId::getIp).toList();
                     durability.configured(Disk.groupOf(Path.of(raftGroup)), voters);
-                    members.configured(raftGroup, voters);
+                    cluster.disks().unobserved(() -> members.configured(raftGroup, voters, durability));
                     boolean isJoint = arguments[1] != null;
                     if (isJoint ? changingVoters.add(target) : changingVoters.remove(target)) {
                         signals.fire(Trigger.VOTERS_CHANGING);
@@ -256,6 +259,7 @@ public final class ReplicaWatch implements Hooks.Observer {
         boolean isAmended = isAmended(entry);
         if (restoring.remove(Thread.currentThread()) && !entries.containsKey(position)) {
             history.databaseRestored();
+            signals.fire(Trigger.RESTORE_SWAPPED);
         }
         if (state.isInitialized() && !isAmended && !entries.containsKey(position)) {
             DurabilityWatch.Entry committed = durability.committed(group, index, entry);

@@ -14,6 +14,7 @@ public final class Restore {
     private final long keepsUntilNanos;
     private final Set<String> abandoned = new HashSet<>();
     private long appliedNanos;
+    private long firstAppliedNanos = Long.MAX_VALUE;
     private boolean isCertain;
     private boolean isUneven;
 
@@ -30,6 +31,7 @@ public final class Restore {
 
     /** Records that a group has replaced its data. That may happen again after a failover. */
     public void applied(long nanos) {
+        firstAppliedNanos = Math.min(firstAppliedNanos, nanos);
         if (!isCertain) {
             appliedNanos = nanos;
         }
@@ -67,6 +69,11 @@ public final class Restore {
         return (write.returnNanos() > keepsUntilNanos
                         || abandoned.contains(write.database().name()))
                 && write.callNanos() < appliedNanos;
+    }
+
+    /** Whether a write was sent when some group already had the restored data. */
+    boolean hadBegunBefore(Write write) {
+        return write.callNanos() > firstAppliedNanos;
     }
 
     boolean mustUndo(Write write) {

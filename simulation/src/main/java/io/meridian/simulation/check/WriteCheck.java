@@ -169,6 +169,12 @@ public final class WriteCheck {
             return;
         }
         requireAtomic(restore);
+        requireNone(
+                Invariant.RESTORES,
+                "were acknowledged between the restores of two groups, and are missing",
+                writes.stream()
+                        .filter(write ->
+                                write.isAcknowledged() && restore.hadBegunBefore(write) && countOf(write) == 0));
         Map<String, Long> lastRestoredCall = stored.stream()
                 .filter(write -> write.isAcknowledged() && restore.precedes(write))
                 .collect(Collectors.toMap(Write::key, Write::callNanos, Math::max));

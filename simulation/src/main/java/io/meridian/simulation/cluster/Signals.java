@@ -5,6 +5,7 @@ import io.meridian.simulation.plan.Trigger;
 import io.meridian.simulation.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -17,8 +18,18 @@ public final class Signals {
     /** Long enough for a step without a delay to begin. */
     private static final long HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
+    private static final Set<Trigger> TRANSITIONS = EnumSet.of(
+            Trigger.SOURCE_LEFT,
+            Trigger.TARGET_SERVING,
+            Trigger.SWEEPING,
+            Trigger.VOTERS_CHANGING,
+            Trigger.EPOCH_BEGUN,
+            Trigger.ELECTED,
+            Trigger.RESTORE_SWAPPED);
+
     private final Scheduler scheduler;
     private final List<Waiter> waiters = new ArrayList<>();
+    private CompletableFuture<Boolean> transition = new CompletableFuture<>();
     private int events;
 
     private record Waiter(Trigger trigger, int occurrence, Set<Object> seen, CompletableFuture<String> node) {}
@@ -30,6 +41,18 @@ public final class Signals {
     /** Reports a state that the calling node has reached. */
     public void fire(Trigger trigger) {
         var _ = fire(trigger, events++);
+        if (TRANSITIONS.contains(trigger)) {
+            transition.complete(true);
+        }
+    }
+
+    /** Returns whether a move, a restore or a group enters another state within this time, as soon as it does. */
+    public boolean awaitTransition(Duration timeout) {
+        transition = transition.isDone() ? new CompletableFuture<>() : transition;
+        return transition
+                .copy()
+                .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .join();
     }
 
     /** Counts each failpoint once, and holds the calling thread there if a step has waited for it. */

@@ -80,8 +80,11 @@ public final class Disk {
 
     /** Whether a group's replica has ever synced the entry that begins with this text, or a snapshot that covers it. */
     public boolean hasSynced(String group, long index, String start) {
-        return rules.snapshotIndex(group) >= index
-                || logs.getOrDefault(group, List.of()).reversed().stream().anyMatch(part -> part.contains(start));
+        return rules.snapshotIndex(group) >= index || hasLogged(group, start);
+    }
+
+    public boolean hasLogged(String group, String start) {
+        return logs.getOrDefault(group, List.of()).reversed().stream().anyMatch(part -> part.contains(start));
     }
 
     public void requireRenamesSynced() {
@@ -297,7 +300,7 @@ public final class Disk {
                     Optional.of(file)
                             .filter(_ -> file.toString().contains(".entries"))
                             .map(_ -> logs.computeIfAbsent(
-                                    groupOf(file.getParent().getParent()), _ -> new ArrayList<>())::add));
+                                    groupOf(file.resolveSibling("..").normalize()), _ -> new ArrayList<>())::add));
             files.put(attributes.fileKey(), known);
         }
         if (known != null && attributes.size() == 0) {

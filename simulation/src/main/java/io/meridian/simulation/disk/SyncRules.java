@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -96,8 +97,9 @@ final class SyncRules {
                 requireSynced(file, "", Long.MAX_VALUE, to);
             }
             requireNames(from, to);
-            if (snapshot.matches() && to.getParent().endsWith("snapshot")) {
-                Path replica = to.getParent().getParent();
+            Path directory = Objects.requireNonNull(to.getParent());
+            if (snapshot.matches() && directory.endsWith("snapshot")) {
+                Path replica = Objects.requireNonNull(directory.getParent());
                 for (Path file : filesIn(replica.resolve("topics"))) {
                     requireSynced(file, APPLIERS, createdNanos.getOrDefault(from, 0L), to);
                 }
@@ -105,7 +107,7 @@ final class SyncRules {
             }
             note(to, true);
             // A snapshot from a peer is renamed into its directory, and does not rely on local records.
-            createdNanos.remove(to.getParent());
+            createdNanos.remove(directory);
         }
         forget(from);
     }

@@ -84,7 +84,8 @@ public final class Admin {
         // A node may not know a database, a node or a group yet.
         if (response.status() / 100 == 4
                 && !response.json().has("state")
-                && !response.body().contains(" no ")) {
+                && !response.body().contains(" no ")
+                && !response.body().contains("must name one of")) {
             throw new IllegalStateException("the command '" + command + "' is invalid: " + response);
         }
         return new Reply(response, response.status() == 200 || response.status() == 202);

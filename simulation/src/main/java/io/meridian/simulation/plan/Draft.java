@@ -139,7 +139,9 @@ final class Draft {
                 case REPLACE_VOTERS -> likely.addAll(Collections.nCopies(4, Trigger.VOTERS_CHANGING));
                 case CRASH, RESTART, POWER_LOSS, RESTORE_CLUSTER -> likely.add(Trigger.ELECTED);
                 case LOST_DISK -> likely.add(Trigger.SNAPSHOT_REQUESTED);
-                case BACK_UP_DATABASE, RESTORE_DATABASE -> likely.addAll(Collections.nCopies(4, Trigger.BACKUP_OPENED));
+                case BACK_UP_DATABASE -> likely.addAll(Collections.nCopies(2, Trigger.BACKUP_OPENED));
+                case RESTORE_DATABASE ->
+                    likely.addAll(List.of(Trigger.BACKUP_OPENED, Trigger.BACKUP_OPENED, Trigger.RESTORE_SWAPPED));
                 default -> {}
             }
         }
@@ -223,12 +225,14 @@ final class Draft {
                         ? Shape.Spread.NONE
                         : oneOf(List.of(Shape.Spread.MANAGED, Shape.Spread.ALL)));
         int spare = nodes.indexOf(3);
-        boolean leavesNodeBroken = spare >= 0 && !has(Action.RESTORE_CLUSTER) && random.nextInt(3) == 0;
+        boolean changesMembers = has(Action.CHANGE_MEMBERS) || has(Action.REBALANCE);
+        boolean leavesNodeBroken =
+                spare >= 0 && !has(Action.RESTORE_CLUSTER) && random.nextInt(3) < (changesMembers ? 2 : 1);
         if (leavesNodeBroken) {
             // The choice is the number of the machine.
             int machine = nodes.stream().limit(spare).mapToInt(count -> count).sum() + random.nextInt(3);
             steps.add(
-                    strays && random.nextBoolean() ? prepared : steps.size(),
+                    strays && (changesMembers || random.nextBoolean()) ? prepared : steps.size(),
                     new Step(Trigger.AT_ONCE, upTo(3_000), Action.CRASH, Target.ANY, database, machine, 300));
         } else if (random.nextInt(4) == 0) {
             // The checks then see only what snapshots and logs have.

@@ -15,6 +15,8 @@ public final class RandomPlans {
     /** A prime, so that a short campaign does not stay with the pairs of one operation. */
     private static final int PAIR_STRIDE = 7_919;
 
+    private static final List<Theme> THEMES = List.of(Theme.values());
+
     private static final List<Function<Draft, Plan>> AIMED = List.of(
             AimedPlans::failoverOfMove,
             AimedPlans::splitBrain,
@@ -44,7 +46,7 @@ public final class RandomPlans {
             return Swarm.around(Pair.ALL.get(Math.floorMod(round * PAIR_STRIDE, Pair.ALL.size())), draft);
         }
         return place % 2 == 0
-                ? Swarm.of(Theme.values()[Math.floorMod(turn, Theme.values().length)], draft)
+                ? Swarm.of(THEMES.get(Math.floorMod(turn, THEMES.size())), draft)
                 : AIMED.get(Math.floorMod(turn, AIMED.size())).apply(draft);
     }
 }

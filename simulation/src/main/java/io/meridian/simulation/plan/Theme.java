@@ -108,7 +108,7 @@ enum Theme {
                     NODE_PARTITION,
                     LAGGING_LOG),
             List.of(Clients.TOPICS),
-            List.of(List.of(1, 1), List.of(2, 1), List.of(3, 1), List.of(3, 1))),
+            List.of(List.of(2, 1), List.of(3), List.of(3, 1), List.of(3, 1))),
     CAPACITY(
             List.of(REBALANCE),
             List.of(POWER_LOSS, CRASH, NODE_PARTITION, STALLED_REPAIR, FULL_DISK),

@@ -16,6 +16,8 @@ public enum Trigger {
     TARGET_SERVING,
     /** A group begins to delete its old keys. */
     SWEEPING,
+    /** A group has replaced a database's data with that of a backup. */
+    RESTORE_SWAPPED,
     TOPOLOGY_CHANGED,
     /** A replica applies the opening of a managed database, or a change of its settings. */
     DATABASE_OPENED,

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,6 +32,11 @@ public final class Scheduler {
 
     private static final long PREEMPTION_NANOS_MAX = 5_000_000;
 
+    /** A slow thread is delayed before one step in this many. */
+    private static final int STEPS_PER_LAG = 12;
+
+    private static final long LAG_NANOS_MAX = 40_000_000;
+
     private final SplittableRandom random;
     private final Timers timers = new Timers();
     private final List<SimulatedThread> runnable = new ArrayList<>();
@@ -41,6 +47,7 @@ public final class Scheduler {
     private @Nullable SimulatedThread current;
     private @Nullable SimulatedProcess spawningIn;
     private @Nullable PrintWriter trace;
+    private BiPredicate<String, String> isSlow = (_, _) -> false;
     private int threadsCreated;
     private long nowNanos;
     private long hash;
@@ -101,6 +108,8 @@ public final class Scheduler {
         if (process.threadStallNanos > 0 && random.nextInt(8) == 0) {
             thread.notBeforeNanos = nowNanos + process.threadStallNanos;
             process.threadStallNanos = 0;
+        } else if (thread.isSlow && thread.notBeforeNanos < nowNanos && random.nextInt(STEPS_PER_LAG) == 0) {
+            thread.notBeforeNanos = nowNanos + random.nextLong(LAG_NANOS_MAX);
         } else if (!process.equals(harness) && random.nextInt(STEPS_PER_PREEMPTION) == 0) {
             thread.notBeforeNanos = Math.max(thread.notBeforeNanos, nowNanos + random.nextLong(PREEMPTION_NANOS_MAX));
         }
@@ -197,6 +206,8 @@ public final class Scheduler {
     SimulatedThread register(Thread virtual) {
         SimulatedProcess process = spawningIn != null ? spawningIn : currentProcess();
         SimulatedThread thread = new SimulatedThread(++threadsCreated, virtual, process, this);
+        thread.isSlow = !process.equals(harness)
+                && isSlow.test(process.name(), virtual.getName().replaceAll("\\d", ""));
         process.threads.add(thread);
         return thread;
     }
@@ -210,6 +221,15 @@ public final class Scheduler {
         process.atMonitors.removeIf(thread -> thread.virtual.getState() == Thread.State.BLOCKED
                 || thread.virtual.getState() == Thread.State.RUNNABLE);
         process.atMonitors.forEach(thread -> thread.virtual.interrupt());
+    }
+
+    /**
+     * Makes some of the nodes' threads lag throughout, so that replicas differ and races widen without any fault.
+     *
+     * @param threads chooses by the names of the process and of the thread, without its digits
+     */
+    public void slowDown(BiPredicate<String, String> threads) {
+        isSlow = threads;
     }
 
     /** Stops all threads of a process for a while, as a long garbage collection does. */

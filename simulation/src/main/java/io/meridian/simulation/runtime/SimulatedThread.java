@@ -15,6 +15,7 @@ final class SimulatedThread implements Executor {
 
     Runnable continuation = () -> {};
     long notBeforeNanos;
+    boolean isSlow;
     int spins;
 
     SimulatedThread(int id, Thread virtual, SimulatedProcess process, Scheduler scheduler) {

@@ -59,6 +59,7 @@ final class Scenario {
     private final Plan plan;
     private final Scheduler scheduler;
     private final Timeline timeline;
+    private final Signals signals;
     private final Disks disks;
     private final Cluster cluster;
     private final History history;
@@ -75,12 +76,12 @@ final class Scenario {
     private final Map<Threshold, Integer> thresholds = new HashMap<>();
 
     private Scenario(Plan plan, Scheduler scheduler, Timeline timeline, Path folder) throws IOException {
-        Signals signals = new Signals(scheduler);
+        this.signals = new Signals(scheduler);
         Network network = new Network(scheduler, Duration.ofMillis(plan.shape().roundTripMillis()));
         this.plan = plan;
         this.scheduler = scheduler;
         this.timeline = timeline;
-        this.disks = new Disks(scheduler, folder, new FileEvents(signals));
+        this.disks = new Disks(scheduler, folder, new FileEvents());
         this.cluster = new Cluster(scheduler, network, disks, timeline, plan);
         this.history = new History(scheduler);
 
@@ -142,11 +143,6 @@ final class Scenario {
     }
 
     private final class FileEvents implements Disks.Listener {
-        private final Signals signals;
-
-        FileEvents(Signals signals) {
-            this.signals = signals;
-        }
 
         @Override
         public void reach(String failpoint) {
@@ -209,11 +205,14 @@ final class Scenario {
     private void play() {
         timeline.add("settings: " + cluster.configuration().drawnSettings()
                 + (cluster.isOperatorHasty() ? "; the operator is hasty" : ""));
+        int threadsPerSlow = plan.tuning().oneOf("threads per slow one", List.of(0, 10, 10, 4));
+        scheduler.slowDown(
+                (node, thread) -> threadsPerSlow > 0 && plan.tuning().isRarely(node + " " + thread, threadsPerSlow));
         if (!cluster.start()) {
             throw Invariant.LIVENESS.violated("a new cluster does not become ready");
         }
         steps.prepare();
-        workload.start(databases, replicas);
+        workload.start(databases, replicas, signals);
         scheduler.spawn(scheduler.harness(), "topology", this::watchTopology);
         scheduler.sleep(400);
         history.markReplicated();

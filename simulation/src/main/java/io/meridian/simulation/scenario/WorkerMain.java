@@ -29,6 +29,8 @@ public final class WorkerMain {
     public static final String NEEDS_NEW_JVM = "needs a new JVM";
 
     /**
+     * A plan to run.
+     *
      * @param keepsTimeline whether to report the timeline even if the plan passes
      * @param mutated the class files of a mutant, by the classes' names
      */

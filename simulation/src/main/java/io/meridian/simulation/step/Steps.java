@@ -138,6 +138,7 @@ public final class Steps {
             if (!plan.has(Action.CREATE)) {
                 var _ = owner.create(cluster.anyServing(), databases.get(2), placement);
             }
+            topology.pin(database);
             topology.addSpareNodes(database, 1 + Math.floorMod(plan.placement(), 3));
         }
         if (plan.has(Action.REVOKE_USER)) {

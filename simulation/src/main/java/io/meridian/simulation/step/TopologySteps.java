@@ -145,6 +145,16 @@ final class TopologySteps {
         }
     }
 
+    /** Pins what the tuning chooses of a database and its group. */
+    void pin(Database database) {
+        if (cluster.tuning().isRarely("pinned database", 3)) {
+            require("rebalance pin=" + database.name());
+        }
+        if (cluster.tuning().isRarely("pinned group", 3)) {
+            cluster.groupOf(database).ifPresent(group -> require("rebalance pin=" + group.id()));
+        }
+    }
+
     private void require(String command) {
         if (!cluster.scheduler()
                 .await(() -> admin.run(cluster.anyServing(), command, PATIENCE).isDone(), Duration.ofMinutes(1))) {
@@ -165,6 +175,9 @@ final class TopologySteps {
         List<Machine> neighbours = cluster.machinesOf(node.region()).stream()
                 .filter(cluster::isMember)
                 .toList();
+        if (!cluster.tuning().isStandard() && attempt.step().choice() % 3 == 0) {
+            return dropVoter(attempt);
+        }
         return switch (attempt.random().nextInt(neighbours.size() > 1 ? 8 : 4)) {
             case 0, 1 -> addNode(attempt, node.region(), attempt.random().nextBoolean());
             case 2 -> spreadVoters(attempt);
@@ -248,6 +261,21 @@ final class TopologySteps {
                 attempt,
                 "set-voters group=" + group.id()
                         + voters.map(machine -> " voter=" + machine).collect(Collectors.joining()));
+    }
+
+    /** Asks a group to do without a voter that runs, whatever the state of the others. */
+    private Effect dropVoter(Attempt attempt) {
+        return cluster.groupOf(attempt.database())
+                .filter(group -> group.voters().size() > 1)
+                .flatMap(group -> {
+                    List<Machine> voters = group.voters().stream()
+                            .map(voter -> cluster.machine(voter.name()))
+                            .toList();
+                    return attempt.anyOf(voters.stream().filter(Machine::isServing))
+                            .map(leaving ->
+                                    setVoters(attempt, group, voters.stream().filter(voter -> !voter.equals(leaving))));
+                })
+                .orElse(Effect.NONE);
     }
 
     /** One voter in each region. */

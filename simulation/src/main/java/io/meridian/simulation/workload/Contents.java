@@ -57,7 +57,7 @@ public record Contents(List<Operation> reads, List<String> values) {
                 values.addAll(session.peek(Database.TYPED));
             }
             if (session.isHealthy()) {
-                values.addAll(LargeValue.read(session));
+                values.addAll(LargeValue.of(cluster.tuning()).read(session));
             }
             if (!session.isHealthy()) {
                 throw new IOException(node + " answers " + session.lastError());
@@ -68,7 +68,8 @@ public record Contents(List<Operation> reads, List<String> values) {
                 if (!session.isHealthy()) {
                     throw new IOException(node + " answers " + session.lastError());
                 }
-                values.addAll(fetchUpTo(end, cluster, database, node));
+                values.addAll(fetchUpTo(
+                        end, cluster, database, node, history.breaksNanos().isEmpty()));
             }
         }
         return new Contents(reads, values);
@@ -79,7 +80,7 @@ public record Contents(List<Operation> reads, List<String> values) {
         return read.result();
     }
 
-    private static List<String> fetchUpTo(String end, Cluster cluster, Database database, Machine node)
+    private static List<String> fetchUpTo(String end, Cluster cluster, Database database, Machine node, boolean isWhole)
             throws IOException {
         List<String> headers = List.of(ConsumerGroup.authorization(database));
         List<String> values = new ArrayList<>();
@@ -92,6 +93,10 @@ public record Contents(List<Operation> reads, List<String> values) {
                 throw new IOException(node + " answers a fetch from offset " + offset + " with " + response);
             }
             for (JsonNode record : response.json()) {
+                if (isWhole && record.path("offset").asLong() != offset) {
+                    throw Invariant.CONSISTENCY.violated(
+                            "the topic of " + database + " has no record at offset " + offset);
+                }
                 values.add(record.path("value").asText());
                 offset = record.path("offset").asLong() + 1;
             }

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 final class Publisher {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final Duration TICK = Duration.ofSeconds(2);
+    private static final List<Receiver.Answers> ANSWERS = List.of(Receiver.Answers.values());
 
     /** How far a group's time may be ahead of the true time, without a wrong clock. */
     private static final long SLACK_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -62,9 +63,8 @@ final class Publisher {
         Machine node = cluster.anyServing();
         String value = history.nextValue();
         long callNanos = scheduler.nowNanos();
-        Receiver.Answers answers = random.nextBoolean()
-                ? Receiver.Answers.AT_ONCE
-                : Receiver.Answers.values()[random.nextInt(Receiver.Answers.values().length)];
+        Receiver.Answers answers =
+                random.nextBoolean() ? Receiver.Answers.AT_ONCE : ANSWERS.get(random.nextInt(ANSWERS.size()));
         boolean isOrdered = answers == Receiver.Answers.AT_ONCE && random.nextInt(3) == 0;
         int delay = isOrdered ? 0 : random.nextInt(4);
         List<String> headers = new ArrayList<>(List.of(

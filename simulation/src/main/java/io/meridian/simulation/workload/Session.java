@@ -25,7 +25,9 @@ import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -42,6 +44,7 @@ final class Session implements AutoCloseable {
     private final Level level;
     private final String login;
     private final boolean mayEvict;
+    private final boolean hasRightClocks;
     private final List<String> written = new ArrayList<>();
     private Answer last = new Answer.Value("OK");
 
@@ -87,6 +90,7 @@ final class Session implements AutoCloseable {
             CommandClient client) {
         this.login = login;
         this.mayEvict = cluster.configuration().evicts();
+        this.hasRightClocks = cluster.configuration().hasRightClocks();
         this.scheduler = cluster.scheduler();
         this.history = history;
         this.database = database;
@@ -167,6 +171,18 @@ final class Session implements AutoCloseable {
                         .toArray(String[]::new));
     }
 
+    /** A script may only fail because a value is damaged on the node's disk. */
+    void requireNoScriptError() {
+        if (lastError().contains("user_script") && !lastError().contains("MISCONF")) {
+            throw Invariant.VALUES.violated(this + " answers " + lastError());
+        }
+    }
+
+    /** Whether a key with a TTL must last until then. */
+    boolean keepsTtls() {
+        return !mayEvict && hasRightClocks && history.breaksNanos().isEmpty();
+    }
+
     boolean mayEvict() {
         return mayEvict;
     }
@@ -197,23 +213,37 @@ final class Session implements AutoCloseable {
     }
 
     /**
-     * Appends to a list, publishes a message and adds a record, in one transaction.
+     * Appends to a list, publishes messages and adds records, in one transaction.
      *
-     * <p>Sometimes the message or the record is one that must be refused, and then nothing may be applied.
+     * <p>Sometimes one more message or record must be refused, and then nothing may be applied.
      */
     void appendWithMessage(Receiver receiver, SplittableRandom random) {
-        int flaw = random.nextInt(10);
-        List<String> values = Stream.generate(history::nextValue).limit(3).toList();
-        isReady = false;
-        List<List<String>> commands = new ArrayList<>(List.of(
-                List.of("RPUSH", Database.RETRIED, values.get(0)),
-                List.of("QUEUE.PUBLISH", receiver.url(Receiver.Answers.AT_ONCE), values.get(1), "RETRIES", "100"),
-                List.of("TOPIC.ADD", Database.TOPIC, values.get(2), "PARTITION", flaw == 0 ? "7" : "0")));
-        if (flaw == 1) {
-            commands.add(List.of("QUEUE.PUBLISH", "no-such-url-group", "refused"));
-        } else if (flaw == 2) {
-            commands.add(List.of("TOPIC.ADD", Database.TOPIC, "refused", "PARTITION", "7"));
+        Map<String, Clients> kinds = new LinkedHashMap<>();
+        List<List<String>> commands = new ArrayList<>();
+        for (Clients kind : List.of(Clients.KEYS, Clients.QUEUE, Clients.TOPICS)) {
+            for (int left = random.nextInt(1, 3); left > 0; left--) {
+                String value = history.nextValue();
+                kinds.put(value, kind);
+                commands.add(
+                        switch (kind) {
+                            case QUEUE ->
+                                List.of(
+                                        "QUEUE.PUBLISH",
+                                        receiver.url(Receiver.Answers.AT_ONCE),
+                                        value,
+                                        "RETRIES",
+                                        "100");
+                            case TOPICS -> List.of("TOPIC.ADD", Database.TOPIC, value);
+                            default -> List.of("RPUSH", Database.RETRIED, value);
+                        });
+            }
         }
+        switch (random.nextInt(8)) {
+            case 0 -> commands.add(List.of("QUEUE.PUBLISH", "no-such-url-group", "refused"));
+            case 1 -> commands.add(List.of("TOPIC.ADD", Database.TOPIC, "refused", "PARTITION", "7"));
+            default -> {}
+        }
+        isReady = false;
         Collections.shuffle(commands, random);
         commands.addFirst(List.of("MULTI"));
         for (List<String> command : commands) {
@@ -226,10 +256,12 @@ final class Session implements AutoCloseable {
                 && replies.stream().anyMatch(Answer.Refused.class::isInstance)) {
             throw Invariant.ACKNOWLEDGED_WRITES.violated(this + " applies a part of " + commands + ": " + replies);
         }
-        record(Clients.KEYS, Database.RETRIED, values.get(0), callNanos);
-        record(Clients.QUEUE, "", values.get(1), callNanos);
-        record(Clients.TOPICS, Database.TOPIC, values.get(2), callNanos);
-        history.addTransaction(values);
+        kinds.forEach((value, kind) -> record(
+                kind,
+                kind == Clients.KEYS ? Database.RETRIED : kind == Clients.TOPICS ? Database.TOPIC : "",
+                value,
+                callNanos));
+        history.addTransaction(List.copyOf(kinds.keySet()));
     }
 
     /** Appends a new value to the topic, and returns it. */

@@ -127,9 +127,7 @@ final class Types {
         } else {
             session.appendWith(ADD, Database.TYPED, ttlArgument(session));
         }
-        if (session.lastError().contains("user_script") && !session.lastError().contains("MISCONF")) {
-            throw Invariant.VALUES.violated(session + " answers " + session.lastError());
-        }
+        session.requireNoScriptError();
     }
 
     /** Checks all values, and a search of the vectors. Returns false if the node has refused. */

@@ -11,6 +11,7 @@ import io.meridian.simulation.cluster.Cluster;
 import io.meridian.simulation.cluster.Database;
 import io.meridian.simulation.cluster.Invariant;
 import io.meridian.simulation.cluster.Machine;
+import io.meridian.simulation.cluster.Signals;
 import io.meridian.simulation.operator.AnonymousClient;
 import io.meridian.simulation.operator.Owner;
 import io.meridian.simulation.plan.Action;
@@ -36,6 +37,8 @@ public final class Workload {
 
     private static final int CALLS_PER_SESSION_MAX = 30;
     private static final int ATTEMPTS_MAX = 4;
+    private static final int BURSTS = 2;
+    private static final int CALLS_PER_BURST = 8;
     private static final int CHECKS_MAX = 20;
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(15);
 
@@ -64,7 +67,7 @@ public final class Workload {
     }
 
     /** With a drawn tuning, only the database that most steps concern gets all clients, which saves real time. */
-    public void start(List<Database> databases, ReplicaWatch replicas) {
+    public void start(List<Database> databases, ReplicaWatch replicas, Signals signals) {
         receiver.start();
         Database focus = databases.get(plan.focus());
         for (Database database : databases) {
@@ -73,6 +76,9 @@ public final class Workload {
             } else {
                 repeat(database, Clients.KEYS, () -> runSession(database, anyLevel(), this::useKey));
             }
+        }
+        for (int i = 0; i < (plan.tuning().isStandard() ? 0 : BURSTS); i++) {
+            spawn(() -> burstAtTransitions(focus, signals));
         }
         if (plan.clients().contains(Clients.MIXED)) {
             mixed.add(new MixedClients(cluster, history, replicas, focus, plan));
@@ -113,6 +119,7 @@ public final class Workload {
                         .add(Types::checkAll);
             }
             case EXPIRY -> {
+                repeatSessions.accept(session -> Expiries.use(session, random));
                 repeat.accept(new ExpiryRace(cluster, history, database, random)::run);
                 checksAtEachNode
                         .computeIfAbsent(database, _ -> new ArrayList<>())
@@ -132,6 +139,23 @@ public final class Workload {
                         consumers.computeIfAbsent(database, _ -> new ConsumerGroup(cluster, history, database))
                                 ::consumeAndCommit);
             case MIXED, EDGE, TENANTS, ANONYMOUS -> {}
+        }
+    }
+
+    /** The windows between the steps of a protocol are too short for clients that call at random times. */
+    private void burstAtTransitions(Database database, Signals signals) {
+        while (!isStopped) {
+            if (signals.awaitTransition(Duration.ofMillis(500)) && isUsed(database)) {
+                try (Session session =
+                        new Session(cluster, history, database, cluster.anyServing(), anyLevel(), TIMEOUT)) {
+                    for (int i = 0; i < CALLS_PER_BURST && session.isUsable(); i++) {
+                        useKey(session);
+                        scheduler.sleep(random.nextInt(10));
+                    }
+                } catch (ConnectException _) {
+                    // The node is down, and the next burst tries another.
+                }
+            }
         }
     }
 
@@ -249,7 +273,8 @@ public final class Workload {
                     left >= 0 && session.isUsable() && isUsed(database);
                     left--) {
                 call.accept(session);
-                scheduler.sleep(random.nextInt(200));
+                // Half of the calls follow at once, while the work of the last one is still under way.
+                scheduler.sleep(random.nextBoolean() ? random.nextInt(3) : random.nextInt(400));
             }
             if (!isGuest && session.lastError().startsWith("WRONGPASS")) {
                 var _ = owner.refresh();
@@ -285,7 +310,7 @@ public final class Workload {
         boolean isWritten = false;
         try (Session session = new Session(cluster, history, database, cluster.anyServing(), Level.SESSION, TIMEOUT)) {
             if (session.isHealthy()) {
-                LargeValue.append(session);
+                LargeValue.of(plan.tuning()).append(session);
                 isWritten = session.isHealthy();
             }
         } catch (ConnectException _) {

@@ -4,6 +4,7 @@ package io.meridian.simulation.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meridian.engine.Threshold;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;

@@ -58,7 +58,7 @@ public final class Spill {
     static List<Object> leastRecentlyUsed(NumberedKeys keys, long bytes) {
         record Candidate(Object slot, int idleSeconds) {}
         List<Candidate> sample = new ArrayList<>();
-        long leftBytes = SAMPLES_PER_VICTIM * Math.clamp(bytes, 1, BYTES_MAX.get());
+        long leftBytes = (long) SAMPLES_PER_VICTIM * Math.clamp(bytes, 1, BYTES_MAX.get());
         KeyTable.Cursor cursor = keys.table.cursorFrom(keys.spillTag);
         keys.spillTag = 0;
         for (int visited = 0; cursor.advance(); visited++) {
