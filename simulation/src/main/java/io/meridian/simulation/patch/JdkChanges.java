@@ -219,6 +219,17 @@ final class JdkChanges {
 
     /** The JVM gives all objects the same identity hash. That would make large tables of classes and enums slow. */
     private void hashes() {
+        // These hashes initialize that class so early in the boot that its field stays null.
+        change("jdk/internal/util/ArraysSupport", "utf16hashCode(", (code, element) -> {
+            if (element instanceof FieldInstruction field && field.name().equalsString("JLA")) {
+                code.invokestatic(
+                        ClassDesc.of("jdk.internal.access.SharedSecrets"),
+                        "getJavaLangAccess",
+                        MethodTypeDesc.of(field.typeSymbol()));
+            } else {
+                code.with(element);
+            }
+        });
         MethodTypeDesc hashCode = MethodTypeDesc.of(CD_int);
         MethodTypeDesc name = MethodTypeDesc.of(CD_String);
         members.put(

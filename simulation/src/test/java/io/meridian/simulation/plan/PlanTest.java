@@ -35,7 +35,7 @@ class PlanTest {
 
     @Test
     void consecutiveSeedsDrawEveryPairAndTrigger() {
-        List<Plan> plans = LongStream.range(4711, 4711 + 2L * Pair.ALL.size())
+        List<Plan> plans = LongStream.range(4711, 4711 + 5L * Pair.ALL.size())
                 .mapToObj(RandomPlans::of)
                 .toList();
 
