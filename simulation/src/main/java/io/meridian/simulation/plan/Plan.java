@@ -91,7 +91,9 @@ public record Plan(
     }
 
     /** Reads a plan; throws IllegalArgumentException, with the reason, for an invalid one. */
-    public static Plan parse(String json) {
+    public static Plan parse(String text) {
+        // The plans of earlier releases have no tuning.
+        String json = text.contains("\"tuning\"") ? text : text.replaceFirst("\"seed\"", "\"tuning\": 0, $0");
         try {
             return Optional.ofNullable(JSON.readValue(json, Plan.class))
                     .orElseThrow(() -> new IllegalArgumentException("it is empty"));

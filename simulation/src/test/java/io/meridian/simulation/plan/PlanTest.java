@@ -20,6 +20,13 @@ class PlanTest {
     }
 
     @Test
+    void aPlanWithoutATuningHasTheStandardOne() {
+        String text = RandomPlans.of(1).text().replaceFirst("\"tuning\": \\d+,", "");
+
+        assertThat(Plan.parse(text).tuning()).isEqualTo(Tuning.STANDARD);
+    }
+
+    @Test
     void anInvalidPlanIsRefusedWithTheReason() {
         String text = RandomPlans.of(1).text();
 
