@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /** The nodes that a workload's clients use, and their connections to them. */
 public interface Connector {
@@ -32,6 +34,11 @@ public interface Connector {
 
     /** Empty unless the nodes are upgraded during the run. */
     Optional<Builds> builds();
+
+    /** Pauses a client between two activities, and returns whether it must stop. */
+    default boolean awaitStop(CountDownLatch stop, long pauseMillis) throws InterruptedException {
+        return stop.await(pauseMillis, TimeUnit.MILLISECONDS);
+    }
 
     /** Connects to a node over any protocol, or throws a {@code JedisException}. The timeout applies to each reply. */
     NodeClient open(String node, Duration timeout, Random random);

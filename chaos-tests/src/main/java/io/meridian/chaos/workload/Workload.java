@@ -177,7 +177,7 @@ public final class Workload {
         int process = threads.size();
         RoamingSession session = new RoamingSession(
                 process, region, settings.prefix(), connector, recorder, replyTimeout, random(process));
-        WorkloadClient client = new WorkloadClient(session, activities, recorder, settings.pauseMax(), stop);
+        WorkloadClient client = new WorkloadClient(connector, session, activities, recorder, settings.pauseMax(), stop);
         clients.add(client);
         addThread(client::run);
     }

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import redis.clients.jedis.exceptions.JedisException;
 
 /** A client that runs random activities in its session, with pauses between them. */
@@ -19,6 +18,7 @@ final class WorkloadClient {
 
     private static final int RECONNECT_MILLIS = 30;
 
+    private final Connector connector;
     private final RoamingSession session;
     private final List<Activity> activities;
     private final Recorder recorder;
@@ -32,11 +32,13 @@ final class WorkloadClient {
      * @param stop stops the client once open
      */
     WorkloadClient(
+            Connector connector,
             RoamingSession session,
             List<Activity> activities,
             Recorder recorder,
             Duration pauseMax,
             CountDownLatch stop) {
+        this.connector = connector;
         this.session = session;
         this.activities = activities;
         this.recorder = recorder;
@@ -49,7 +51,7 @@ final class WorkloadClient {
         Random random = session.random();
         try {
             long pause = 0;
-            while (!stop.await(pause, TimeUnit.MILLISECONDS) && !recorder.isFull()) {
+            while (!connector.awaitStop(stop, pause) && !recorder.isFull()) {
                 if (session.ensureConnected()) {
                     runActivity(random);
                     pause = random.nextLong(pauseMax.toMillis() + 1);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.server.config;
 
+import io.meridian.engine.Threshold;
 import io.meridian.engine.eviction.EvictionPolicy;
 import io.meridian.server.config.schema.MemoryLimit;
 import io.meridian.server.config.schema.Setting;
@@ -51,7 +52,7 @@ public record Limits(
      * Limit (waiting): Batches queued at a leader | {WAITING_BYTES_MAX}, or 1/{HEAP_PER_TRANSACTION + MORE_PER_NODE} of
      * a smaller heap, but at least one maximal command; plus one batch | Refused as not applied, and retried
      */
-    private static final long WAITING_BYTES_MAX = 96L << 20;
+    private static final Threshold WAITING_BYTES_MAX = new Threshold("bytes queued at a leader", 96 << 20, 256);
 
     /** Heap needed per transaction byte: transactions of several clients are queued, encoded and forwarded at once. */
     private static final int HEAP_PER_TRANSACTION = 60;
@@ -76,7 +77,7 @@ public record Limits(
 
     /** The bytes that may queue at a group's leader before it applies backpressure: as much as the largest write. */
     public long waitingBytes(long heapBytes, int nodes) {
-        return Math.min(carriedBytes(heapBytes, nodes), WAITING_BYTES_MAX);
+        return Math.min(carriedBytes(heapBytes, nodes), WAITING_BYTES_MAX.get());
     }
 
     private long carriedBytes(long heapBytes, int nodes) {

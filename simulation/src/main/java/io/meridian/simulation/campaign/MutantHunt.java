@@ -25,6 +25,12 @@ import java.util.stream.Stream;
  * passes without any. That may miss a detection that a campaign of its own would have made.
  */
 public final class MutantHunt {
+    /** Leaving out a mutant may change the schedule. If that loses a failure, its plan gets this many in all. */
+    private static final int SCHEDULES = 3;
+
+    /** Keeps the saved failures of neighbouring plans apart. */
+    private static final long SCHEDULE_STRIDE = 1_000_000;
+
     private final Worker.Build build;
     private final Path root;
     private final Path folder;
@@ -105,46 +111,62 @@ public final class MutantHunt {
 
     private void hunt(int scenario, Plan plan, List<Mutant> batch, Worker worker, BiConsumer<String, Failure> onFailure)
             throws IOException {
-        Report report = run(plan, batch, worker);
+        Report report = run(plan, batch, worker, Long.MAX_VALUE);
         if (report.hasPassed()) {
             return;
         }
-        List<Mutant> suspects = batch;
-        while (suspects.size() > 1) {
-            List<Mutant> half = suspects.subList(0, suspects.size() / 2);
-            report = run(plan, half, worker);
-            suspects = report.hasPassed() ? suspects.subList(half.size(), suspects.size()) : half;
+        long secondsMax = (long) (report.simulatedSeconds() * 1.3) + 3;
+        for (int i = 0; i < SCHEDULES; i++) {
+            Plan tried = plan.withSeed(plan.seed() + i * SCHEDULE_STRIDE);
+            report = i == 0 ? report : run(tried, batch, worker, secondsMax);
+            if (report.hasPassed()) {
+                continue;
+            }
+            Failure original = new Failure(tried, run(tried, List.of(), worker, secondsMax));
+            if (!original.report().hasPassed()) {
+                recordWithoutMutants(original, onFailure);
+                return;
+            }
+            // The other worker may have detected some meanwhile.
+            List<Mutant> suspects = batch.stream().filter(undetected::contains).toList();
+            while (suspects.size() > 1) {
+                List<Mutant> half = suspects.subList(0, suspects.size() / 2);
+                report = run(tried, half, worker, secondsMax);
+                suspects = report.hasPassed() ? suspects.subList(half.size(), suspects.size()) : half;
+            }
+            Failure failure =
+                    new Failure(tried, report.hasPassed() ? run(tried, suspects, worker, secondsMax) : report);
+            if (!failure.report().hasPassed() && !suspects.isEmpty()) {
+                record(suspects.getFirst(), new Detection(scenario, failure), onFailure);
+                return;
+            }
         }
-        Failure failure = new Failure(plan, report.hasPassed() ? run(plan, suspects, worker) : report);
-        if (failure.report().hasPassed()) {
-            progress.accept("seed " + plan.seed() + " fails only with several mutants");
-        } else {
-            record(scenario, failure, suspects, new Failure(plan, run(plan, List.of(), worker)), onFailure);
-        }
+        progress.accept("seed " + plan.seed() + " fails only with several mutants");
     }
 
-    private synchronized void record(
-            int scenario,
-            Failure failure,
-            List<Mutant> mutant,
-            Failure original,
-            BiConsumer<String, Failure> onFailure) {
-        long seed = failure.plan().seed();
-        if (!original.report().hasPassed()) {
-            progress.accept("seed " + seed + " violates " + original.report().violated() + " without any mutant");
-            onFailure.accept("", original);
-            withoutMutants.add(original);
-        } else if (failure.report().violated() != Invariant.SIMULATOR && undetected.removeAll(mutant)) {
-            String name = mutant.getFirst().name();
+    private synchronized void recordWithoutMutants(Failure failure, BiConsumer<String, Failure> onFailure) {
+        progress.accept("seed " + failure.plan().seed() + " violates "
+                + failure.report().violated() + " without any mutant");
+        onFailure.accept("", failure);
+        withoutMutants.add(failure);
+    }
+
+    private synchronized void record(Mutant mutant, Detection detection, BiConsumer<String, Failure> onFailure) {
+        Failure failure = detection.failure();
+        if (failure.report().violated() != Invariant.SIMULATOR && undetected.remove(mutant)) {
             progress.accept("scenario %d, seed %d detects %s as %s"
-                    .formatted(scenario, seed, name, failure.report().violated()));
-            onFailure.accept(name, failure);
-            detections.put(name, new Detection(scenario, failure));
+                    .formatted(
+                            detection.scenario(),
+                            failure.plan().seed(),
+                            mutant.name(),
+                            failure.report().violated()));
+            onFailure.accept(mutant.name(), failure);
+            detections.put(mutant.name(), detection);
         }
     }
 
-    private Report run(Plan plan, List<Mutant> batch, Worker worker) throws IOException {
-        return worker.mutate(classesOf(batch)).run(plan, false);
+    private Report run(Plan plan, List<Mutant> batch, Worker worker, long secondsMax) throws IOException {
+        return worker.mutate(classesOf(batch)).run(plan, false, secondsMax);
     }
 
     private synchronized Map<String, Path> classesOf(List<Mutant> batch) throws IOException {

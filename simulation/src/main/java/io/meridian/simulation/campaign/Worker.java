@@ -209,6 +209,11 @@ public final class Worker implements AutoCloseable {
 
     /** Runs a scenario. If the JVM dies, the report blames the simulator. */
     public Report run(Plan plan, boolean keepsTimeline) throws IOException {
+        return run(plan, keepsTimeline, Long.MAX_VALUE);
+    }
+
+    /** The same, but the scenario passes once it has run for this many simulated seconds. */
+    Report run(Plan plan, boolean keepsTimeline, long secondsMax) throws IOException {
 
         if (jvm != null && jvm.scenarios == SCENARIOS_PER_JVM) {
             close();
@@ -217,7 +222,8 @@ public final class Worker implements AutoCloseable {
         jvm = running;
         running.scenarios++;
         Writer requests = running.process.outputWriter(StandardCharsets.UTF_8);
-        requests.write(JSON.writeValueAsString(new WorkerMain.Request(plan, keepsTimeline, mutated)) + "\n");
+        requests.write(
+                JSON.writeValueAsString(new WorkerMain.Request(plan, keepsTimeline, secondsMax, mutated)) + "\n");
         requests.flush();
         StringBuilder other = new StringBuilder();
         for (String line = running.reports.readLine(); line != null; line = running.reports.readLine()) {
@@ -226,7 +232,7 @@ public final class Worker implements AutoCloseable {
             }
             if (line.equals(WorkerMain.NEEDS_NEW_JVM)) {
                 close();
-                return run(plan, keepsTimeline);
+                return run(plan, keepsTimeline, secondsMax);
             }
             other.append(line).append('\n');
         }

@@ -33,7 +33,7 @@ public record BackupCheck(Cluster cluster, boolean expectsContinuity, boolean ha
             // The archive after a later backup is a part of that after the oldest.
             boolean withArchive = backup.equals(ofGroup(all, backup.group()).getFirst());
             Outcome outcome = restore(backup, withArchive ? OptionalLong.of(backup.lastIndex()) : OptionalLong.empty());
-            // The records that a move has brought are in another group's backups.
+            // The records that a move has brought are in another group's backups, which only the whole check reads.
             if (withArchive && hasMoves && outcome.text().contains("lack records")) {
                 outcome = restore(backup, OptionalLong.empty());
             }
@@ -45,6 +45,16 @@ public record BackupCheck(Cluster cluster, boolean expectsContinuity, boolean ha
         }
         if (expectsContinuity) {
             requireRetention(all);
+            if (hasMoves) {
+                requireWhole();
+            }
+        }
+    }
+
+    private void requireWhole() {
+        Outcome outcome = check(new BackupReader.Selection(RestorePoint.NEWEST, Optional.empty(), Optional.empty()));
+        if (outcome.text().contains("lack records")) {
+            throw Invariant.RESTORES.violated("the cluster cannot be restored: " + outcome.text());
         }
     }
 
@@ -84,10 +94,13 @@ public record BackupCheck(Cluster cluster, boolean expectsContinuity, boolean ha
     }
 
     private Outcome restore(Listed backup, OptionalLong index) {
-        BackupReader.Selection selection = new BackupReader.Selection(
+        return check(new BackupReader.Selection(
                 new RestorePoint(Optional.of(backup.id()), index, Optional.empty()),
                 Optional.of(backup.group()),
-                Optional.empty());
+                Optional.empty()));
+    }
+
+    private Outcome check(BackupReader.Selection selection) {
         Path scratch = cluster.backupTarget().folder().resolveSibling("scratch");
         return read(reader -> reader.check(selection, new BackupReader.Resources(0, scratch)));
     }

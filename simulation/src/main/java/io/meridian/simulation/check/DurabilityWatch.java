@@ -2,6 +2,8 @@
 package io.meridian.simulation.check;
 
 import io.meridian.engine.Bytes;
+import io.meridian.engine.apply.GroupState;
+import io.meridian.metadata.GroupId;
 import io.meridian.metadata.Topology;
 import io.meridian.simulation.cluster.Cluster;
 import io.meridian.simulation.cluster.Database;
@@ -53,6 +55,7 @@ public final class DurabilityWatch {
     private final Map<String, Write> records = new HashMap<>();
     // The entries that may revoke a right, with their text.
     private final Map<Entry, String> revoking = new LinkedHashMap<>();
+    private final RestoreWatch restores = new RestoreWatch();
     private long movedNanos;
 
     /** @param start its first bytes, in ISO 8859-1 */
@@ -82,18 +85,21 @@ public final class DurabilityWatch {
     }
 
     /** Checks an entry that no replica has applied before. */
-    Entry committed(String group, long index, Bytes bytes) {
+    Entry committed(String group, long index, Bytes bytes, GroupState after) {
         String text = new String(bytes.array(), bytes.offset(), bytes.length(), StandardCharsets.ISO_8859_1);
         Entry entry = new Entry(
                 group,
                 index,
                 text.substring(0, Math.min(START_BYTES, text.length())).replaceFirst("\0+\\z", ""),
                 cluster.scheduler().nowNanos());
+        restores.committed(entry, after);
         VALUE.matcher(text)
                 .results()
                 .forEach(value -> entries.computeIfAbsent(value.group(), _ -> new ArrayList<>())
                         .add(entry));
-        if ((text.contains("DELUSER") || UUID.matcher(text).find())
+        if ((text.contains("DELUSER")
+                        || text.contains("-@all")
+                        || UUID.matcher(text).find())
                 && cluster.regionsOf(group).size() > 1
                 && cluster.topology().filter(Topology::isChanging).isEmpty()) {
             revoking.put(entry, text);
@@ -130,6 +136,9 @@ public final class DurabilityWatch {
         if (!entries.containsKey(write.value())) {
             throw Invariant.DURABILITY.violated("no replica has applied " + write);
         }
+        cluster.find(write.database().uuid())
+                .ifPresent(database ->
+                        restores.acknowledged(write, database.id(), entries.getOrDefault(write.value(), List.of())));
         if (write.kind() == Clients.TOPICS) {
             records.put(write.value(), write);
         }
@@ -148,8 +157,16 @@ public final class DurabilityWatch {
                 .toList();
         boolean countsRegions = copies.stream()
                 .allMatch(entry -> cluster.regionsOf(entry.group()).size() > 1);
-        long count =
-                countsRegions ? holders.stream().map(Machine::region).distinct().count() : holders.size();
+        // WAITAOF does not count the home, where a leader may commit an entry before it has synced it itself.
+        Stream<String> homes = copies.stream()
+                .flatMap(entry ->
+                        cluster.topology().flatMap(known -> known.findGroup(GroupId.parse(entry.group()))).stream())
+                .map(group -> group.home().name());
+        long count = countsRegions
+                ? Stream.concat(homes, holders.stream().map(Machine::region))
+                        .distinct()
+                        .count()
+                : holders.size();
         if (count <= others && history.isUnbroken()) {
             throw Invariant.DURABILITY.violated(
                     "WAITAOF counts %d others for %s, but only %s have synced it".formatted(others, value, holders));

@@ -106,7 +106,7 @@ public final class History {
         transactions.add(written);
     }
 
-    List<List<String>> transactions() {
+    public List<List<String>> transactions() {
         return transactions;
     }
 

@@ -25,6 +25,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Checks each change of a group's voters, and what the rebalancer does to the databases' placements. */
 public final class MemberWatch {
@@ -47,8 +49,9 @@ public final class MemberWatch {
             Action.FAILOVER,
             Action.RESTORE_CLUSTER);
 
-    /** These ask for other voters, or make one be rebuilt. */
+    /** These ask for other voters, make one be rebuilt, or have them change one at a time. */
     private static final List<Action> ENDING_SPREAD = List.of(
+            Action.UPGRADE,
             Action.CHANGE_MEMBERS,
             Action.SWITCHOVER,
             Action.RELOCATE,
@@ -74,6 +77,7 @@ public final class MemberWatch {
             Action.BROKEN_LINKS,
             Action.SLOW_LINK,
             Action.STALL,
+            Action.STUTTER,
             Action.PAUSED_LEADER,
             Action.FAILED_SYNC,
             Action.SLOW_SYNC);
@@ -187,6 +191,19 @@ public final class MemberWatch {
                         .isPresent()
                 && !pinnedGroups.computeIfAbsent(database, _ -> group.id()).equals(group.id())) {
             throw Invariant.MEMBERS.violated("the pinned " + database + " has moved to " + group.id());
+        }
+    }
+
+    /** Waits until each database that should survive a region has its voters spread, by this class's own count. */
+    public void requireSpread(List<Database> surviving) {
+        Supplier<List<Group>> exposed = () -> surviving.stream()
+                .flatMap(database -> cluster.groupOf(database).stream())
+                .filter(group ->
+                        !isSpread(group.voters().stream().map(NodeId::name).collect(Collectors.toSet())))
+                .toList();
+        if (cluster.machines().stream().noneMatch(Machine::isHeld)
+                && !cluster.scheduler().await(() -> exposed.get().isEmpty(), REPLACEMENT_TIMEOUT)) {
+            throw Invariant.SURVIVAL.violated("these groups depend on one region: " + exposed.get());
         }
     }
 

@@ -5,6 +5,8 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.apply.GroupState;
+import io.meridian.engine.database.DatabaseCopy;
+import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.database.RestoreLock;
 import io.meridian.engine.entry.EntryReader;
 import io.meridian.engine.entry.Section;
@@ -47,7 +49,8 @@ import java.util.zip.CRC32C;
 /** Checks each entry that a replica applies, and fires the triggers. It runs on the replica's own thread. */
 public final class ReplicaWatch implements Hooks.Observer {
     /** One key of each part that can move. */
-    private static final List<Bytes> KEYS = List.of(Bytes.of("key"), Bytes.of(Database.PREFIX));
+    private static final List<Bytes> KEYS =
+            List.of(Bytes.of("key"), Bytes.of(Database.PREFIX), Bytes.of(Database.OTHER_PREFIX));
 
     /** The default pause, two seconds, and a few round trips. */
     private static final Duration SWITCH_MAX = Duration.ofMillis(4_200);
@@ -72,6 +75,9 @@ public final class ReplicaWatch implements Hooks.Observer {
     private final Map<String, LastApplied> lastApplied = new HashMap<>();
     private final Map<Lineage, Newest> newest = new LinkedHashMap<>();
     private final Map<Generation, Layout> placements = new HashMap<>();
+    // The incarnations that nodes without their volumes have bootstrapped.
+    private final Set<Long> rivals = new HashSet<>();
+    private final Map<Integer, Bytes> uuids = new HashMap<>();
     private final Set<Integer> deletedDatabases = new HashSet<>();
     private final Map<String, String> leaders = new HashMap<>();
 
@@ -193,6 +199,15 @@ public final class ReplicaWatch implements Hooks.Observer {
     public void returned(String probe, Object target, Object[] arguments) {
         String node = scheduler.currentProcess().name();
         try {
+            Optional<Machine> empty = cluster.machines().stream()
+                    .filter(machine -> machine.lacksVolume() && machine.name().equals(node))
+                    .findFirst();
+            if (empty.isPresent()) {
+                if (target instanceof AppliedState replica) {
+                    appliedWithoutVolume(empty.get(), (GroupState) STATE.getVolatile(replica));
+                }
+                return;
+            }
             switch (Probe.valueOf(probe)) {
                 case ENTRY_APPLIED -> applied(node, (AppliedState) target, (Long) arguments[0], (Bytes) arguments[1]);
                 case STATE_REPLACED -> {
@@ -215,7 +230,10 @@ public final class ReplicaWatch implements Hooks.Observer {
                         scheduler.sleep(400);
                     }
                 }
-                case DATABASE_OPENED -> signals.fire(Trigger.DATABASE_OPENED);
+                case DATABASE_OPENED -> {
+                    ((OpenDatabases) target).forEach(this::requireOwnId);
+                    signals.fire(Trigger.DATABASE_OPENED);
+                }
                 case PROPOSED -> signals.fire(Trigger.PROPOSED);
                 case RECOVERED -> recovered((io.meridian.store.backup.Recovery.Recovered) target);
                 case CONFIGURED -> {
@@ -248,9 +266,25 @@ public final class ReplicaWatch implements Hooks.Observer {
         }
     }
 
+    private void appliedWithoutVolume(Machine machine, GroupState state) {
+        if (!state.isInitialized() || !machine.disk().isUnmounted()) {
+            return;
+        }
+        if (!machine.mayBootstrapAgain()
+                || newest.keySet().stream().anyMatch(known -> known.incarnation() == state.incarnation())) {
+            throw Invariant.INCARNATIONS.violated(
+                    machine + " has no volume, and applies an entry of the incarnation " + state.incarnation());
+        }
+        rivals.add(state.incarnation());
+        machine.markRival();
+    }
+
     private void applied(String node, AppliedState replica, long index, Bytes entry) {
         String group = (String) GROUP.get(replica);
         GroupState state = (GroupState) STATE.getVolatile(replica);
+        if (rivals.contains(state.incarnation())) {
+            throw Invariant.INCARNATIONS.violated(node + " applies an entry of the second incarnation of " + group);
+        }
         Lineage lineage = new Lineage(history.clusterRestores(), group, state.incarnation());
         LastApplied last = lastApplied.put(node + " " + group, new LastApplied(new WeakReference<>(state), index));
         CRC32C checksum = new CRC32C();
@@ -262,7 +296,7 @@ public final class ReplicaWatch implements Hooks.Observer {
             signals.fire(Trigger.RESTORE_SWAPPED);
         }
         if (state.isInitialized() && !isAmended && !entries.containsKey(position)) {
-            DurabilityWatch.Entry committed = durability.committed(group, index, entry);
+            DurabilityWatch.Entry committed = durability.committed(group, index, entry, state);
             state.ownerships()
                     .forEach((database, ownership) -> openings.putIfAbsent(
                             new Opening(group, database, ownership.layout().generation()), committed));
@@ -284,6 +318,13 @@ public final class ReplicaWatch implements Hooks.Observer {
             Newest now = new Newest(state.epoch(), index, state.ownerships(), state.metadata());
             newest.put(lineage, now);
             advanced(node, group, before, now);
+        }
+    }
+
+    private void requireOwnId(DatabaseCopy copy, int id) {
+        Bytes first = uuids.computeIfAbsent(id, _ -> copy.uuid().copy());
+        if (!first.equals(copy.uuid()) && history.failovers() + history.clusterRestores() <= 1) {
+            throw Invariant.REVOCATIONS.violated("two databases have the id " + id);
         }
     }
 

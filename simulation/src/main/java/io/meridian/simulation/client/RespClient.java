@@ -25,6 +25,12 @@ public final class RespClient implements CommandClient {
 
     @Override
     public Answer call(String... words) {
+        send(words);
+        return receive();
+    }
+
+    /** Sends a command without waiting for its reply. */
+    public void send(String... words) {
         StringBuilder request = new StringBuilder("*").append(words.length).append("\r\n");
         for (String word : words) {
             request.append('$')
@@ -36,6 +42,15 @@ public final class RespClient implements CommandClient {
         try {
             socket.setTimeout(timeout);
             socket.write(request.toString());
+        } catch (IOException _) {
+            // The reply is missing too, and reports that.
+        }
+    }
+
+    /** The reply to the oldest command that has had none. */
+    public Answer receive() {
+        try {
+            socket.setTimeout(timeout);
             return read();
         } catch (IOException lost) {
             return new Answer.Lost(String.valueOf(lost.getMessage()));

@@ -6,7 +6,6 @@ import io.meridian.metadata.GroupId;
 import io.meridian.metadata.RegionId;
 import io.meridian.metadata.Topology;
 import io.meridian.server.config.NodeConfig;
-import io.meridian.server.node.Node;
 import io.meridian.simulation.client.Http;
 import io.meridian.simulation.disk.BackupTarget;
 import io.meridian.simulation.disk.Disks;
@@ -224,8 +223,8 @@ public final class Cluster {
 
     /** The latest topology that a running node has. */
     public Optional<Topology> topology() {
-        Optional<Topology> latest = machines.stream()
-                .flatMap(machine -> machine.node().filter(Node::isServing).stream())
+        Optional<Topology> latest = serving().stream()
+                .flatMap(machine -> machine.node().stream())
                 .map(node -> node.serving().topology())
                 .max(Comparator.comparingLong(Topology::metadataEpoch).thenComparingLong(Topology::version));
         latest.ifPresent(topology -> topology.groups().stream()

@@ -167,7 +167,7 @@ public final class Configuration {
             raft: {snapshot-interval: %ds, retained-log-bytes: %s, level-max: %d}
             backup: {folder: %s%s}
             placement: {empty-group-timeout: 5s, spread-metadata: %s%s}
-            queue: {destinations: {allow: "10.0.0.1:%d"}, follow-redirects: true}
+            queue: {destinations: {allow: ["10.0.0.1:%d", "10.0.0.0/24:%d"]}, follow-redirects: true}
             management:
               token-key: simulation-0123456789-0123456789-0123456789
               accounts: {owner: {key: %s}}
@@ -194,6 +194,8 @@ public final class Configuration {
                         shape.spread() != Shape.Spread.NONE,
                         rebalancer,
                         RECEIVER_PORT,
+                        // No rule may open a node's own port.
+                        Machine.ADMIN_PORT,
                         API_KEY,
                         ISSUER,
                         CLIENT_ID,

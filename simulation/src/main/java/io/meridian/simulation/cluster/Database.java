@@ -7,11 +7,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A database as its owner and its clients know it. */
 public final class Database {
-    /** The prefix that steps place in other groups. */
+    /** The prefixes that steps place in other groups. */
     public static final String PREFIX = "eu:";
 
+    public static final String OTHER_PREFIX = "us:";
+
     /** The lists that clients append to. */
-    public static final List<String> KEYS = List.of("orders", "carts", PREFIX + "orders");
+    public static final List<String> KEYS = List.of("orders", "carts", PREFIX + "orders", OTHER_PREFIX + "orders");
+
+    /** Those of them that are always in one group. */
+    public static final List<String> MAIN_KEYS = KEYS.subList(0, 2);
 
     /** The list of the requests that are retried with an idempotency key. */
     public static final String RETRIED = "requests";

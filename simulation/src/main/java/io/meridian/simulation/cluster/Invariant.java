@@ -17,6 +17,7 @@ public enum Invariant {
     CONSUMER_GROUPS("a consumer group gets every record, and keeps its commits"),
     MEMBERS("no change of voters loses a majority, and the rebalancer keeps each database's placement"),
     EXPIRY("a key that a session has seen expire does not reappear, and every expired key is removed"),
+    INCARNATIONS("only all nodes of a region can bootstrap again, and that incarnation is quarantined and never mixes"),
     FEATURE_LEVELS("no group rises above the feature level that a member allows"),
     ANONYMOUS_CLIENTS("a node buffers no large request of a client that has not authenticated"),
     ASSERTIONS("the product's assertions hold"),

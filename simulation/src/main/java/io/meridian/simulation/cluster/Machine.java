@@ -40,6 +40,7 @@ public final class Machine {
 
     private @Nullable SimulatedProcess process;
     private @Nullable Node node;
+    private Volume volume = Volume.MOUNTED;
     private boolean hasLostDisk;
     private BooleanSupplier mayRefuseDamage = () -> false;
     private boolean isEnabled;
@@ -47,6 +48,15 @@ public final class Machine {
     private long killedNanos;
     private int failuresAtStart;
     private Duration clockAhead = Duration.ZERO;
+
+    private enum Volume {
+        MOUNTED,
+        MISSING,
+        /** It is missing on all machines of the region, so they may bootstrap again. */
+        MISSING_IN_REGION,
+        /** They have done so. */
+        OF_RIVAL
+    }
 
     Machine(Scheduler scheduler, Timeline timeline, Host host, Disk disk, Function<Machine, NodeConfig> configuration) {
         this.scheduler = scheduler;
@@ -89,8 +99,26 @@ public final class Machine {
         return Optional.ofNullable(process);
     }
 
+    /** Whether it serves the cluster, and not a second incarnation. */
     public boolean isServing() {
-        return node != null && node.isServing();
+        return node != null && node.isServing() && !mayBootstrapAgain();
+    }
+
+    public boolean lacksVolume() {
+        return volume != Volume.MOUNTED;
+    }
+
+    public boolean mayBootstrapAgain() {
+        return volume == Volume.MISSING_IN_REGION || isRival();
+    }
+
+    /** Whether it belongs to a second incarnation. */
+    public boolean isRival() {
+        return volume == Volume.OF_RIVAL;
+    }
+
+    public void markRival() {
+        volume = Volume.OF_RIVAL;
     }
 
     /** Whether the operator wants its node to run. */
@@ -163,10 +191,18 @@ public final class Machine {
         startIfDue();
     }
 
-    /** Kills the node, changes its machine, and starts it again. */
-    public void restartAfter(Runnable change) {
+    /** Kills the node, and starts it with an empty data directory. */
+    public void startWithoutVolume(boolean isWholeRegion) {
         hold();
-        change.run();
+        disk.unmount();
+        volume = isWholeRegion ? Volume.MISSING_IN_REGION : Volume.MISSING;
+        release();
+    }
+
+    public void startWithVolume() {
+        hold();
+        disk.mount();
+        volume = Volume.MOUNTED;
         release();
     }
 

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Lets a step wait until a node reaches a state. */
+/** Lets a step wait until a node reaches a state, and the clients until their next burst. */
 public final class Signals {
     /** Long enough for a step without a delay to begin. */
     private static final long HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -29,7 +29,7 @@ public final class Signals {
 
     private final Scheduler scheduler;
     private final List<Waiter> waiters = new ArrayList<>();
-    private CompletableFuture<Boolean> transition = new CompletableFuture<>();
+    private CompletableFuture<Boolean> burst = new CompletableFuture<>();
     private int events;
 
     private record Waiter(Trigger trigger, int occurrence, Set<Object> seen, CompletableFuture<String> node) {}
@@ -42,15 +42,18 @@ public final class Signals {
     public void fire(Trigger trigger) {
         var _ = fire(trigger, events++);
         if (TRANSITIONS.contains(trigger)) {
-            transition.complete(true);
+            beginBurst();
         }
     }
 
-    /** Returns whether a move, a restore or a group enters another state within this time, as soon as it does. */
-    public boolean awaitTransition(Duration timeout) {
-        transition = transition.isDone() ? new CompletableFuture<>() : transition;
-        return transition
-                .copy()
+    public void beginBurst() {
+        burst.complete(true);
+    }
+
+    /** Returns whether a burst begins within this time, as soon as it does. */
+    public boolean awaitBurst(Duration timeout) {
+        burst = burst.isDone() ? new CompletableFuture<>() : burst;
+        return burst.copy()
                 .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .join();
     }

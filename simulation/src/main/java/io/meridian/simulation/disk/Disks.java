@@ -78,7 +78,7 @@ public final class Disks implements FileHandler, AutoCloseable {
             scheduler.delay(0);
             try {
                 if (unsynced != null) {
-                    unsynced.syncUpTo(unsynced.count());
+                    unsynced.truncating();
                 }
             } catch (IOException failed) {
                 throw new UncheckedIOException(failed);

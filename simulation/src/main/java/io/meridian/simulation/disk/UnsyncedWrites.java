@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** The undo log of one file since its last sync. It keeps the file open, so that it follows renames. */
 final class UnsyncedWrites implements Closeable {
@@ -20,6 +21,8 @@ final class UnsyncedWrites implements Closeable {
     private final RandomAccessFile file;
     private final Optional<Consumer<String>> observer;
     private final List<Write> writes = new ArrayList<>();
+    // The writes that a truncation has taken out of the undo log. They still need a sync.
+    private final List<Write> beforeTruncation = new ArrayList<>();
     private long synced;
     private boolean isOpen = true;
 
@@ -47,7 +50,7 @@ final class UnsyncedWrites implements Closeable {
 
     /** Whether a thread whose name begins like this has made an unsynced write before this time. */
     boolean hasWrite(String threads, long beforeNanos) {
-        return writes.stream()
+        return Stream.concat(beforeTruncation.stream(), writes.stream())
                 .anyMatch(write ->
                         write.nanos() < beforeNanos && write.thread().getName().startsWith(threads));
     }
@@ -76,6 +79,7 @@ final class UnsyncedWrites implements Closeable {
 
     /** Makes the file's first writes durable. */
     void syncUpTo(long count) throws IOException {
+        beforeTruncation.clear();
         if (count > synced) {
             List<Write> first = writes.subList(0, (int) (count - synced));
             if (observer.isPresent() && isOpen) {
@@ -84,6 +88,14 @@ final class UnsyncedWrites implements Closeable {
             first.clear();
             synced = count;
         }
+    }
+
+    /** Call it before the file is truncated, which cannot be undone. */
+    void truncating() throws IOException {
+        List<Write> unsynced =
+                Stream.concat(beforeTruncation.stream(), writes.stream()).toList();
+        syncUpTo(count());
+        beforeTruncation.addAll(unsynced);
     }
 
     /** Keeps a random prefix of the unsynced writes, which may end at a sector boundary within one. */

@@ -134,6 +134,12 @@ public final class Hooks {
         }
     }
 
+    public static void preemptionPoint(int site) {
+        if (isSimulated()) {
+            threads().preemptionPoint(site);
+        }
+    }
+
     public static @Nullable Thread startStandIn(Thread thread) {
         return isSimulated() ? threads().startStandIn(thread) : null;
     }

@@ -23,6 +23,9 @@ public interface ThreadHandler {
     /** Lets other threads run while the caller spins. */
     void spin();
 
+    /** May let other threads run, because the caller has just released a lock or handed something over. */
+    void preemptionPoint(int site);
+
     /** Starts a stand-in for a platform thread, and returns it; null for the JDK's own threads, which stay real. */
     @Nullable
     Thread startStandIn(Thread thread);

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 
 /** The hosts, their listening ports, and the state of the links between them. */
 public final class Network {
@@ -27,7 +28,9 @@ public final class Network {
     private final List<LinkFault> faults = new ArrayList<>();
     private final List<Runnable> heldBack = new ArrayList<>();
     private final Map<LinkFault, Healing> healing = new HashMap<>();
+    private Consumer<InetSocketAddress> onConnect = _ -> {};
     private int connections;
+    private int packetsPerLoss;
 
     /** When each link or connection of a fault that has ended comes back. */
     private record Healing(long sinceNanos, long nanos, boolean isByConnection, long salt) {
@@ -50,6 +53,11 @@ public final class Network {
         Host host = new Host(name, region, InetAddress.ofLiteral("10.0.0." + (hosts.size() + 1)));
         hosts.put(name, host);
         return host;
+    }
+
+    /** Loses one in this many packets between nodes, which holds up its connection alone; none for 0. */
+    public void losePackets(int packets) {
+        packetsPerLoss = packets;
     }
 
     public void add(LinkFault fault) {
@@ -83,8 +91,14 @@ public final class Network {
         });
     }
 
+    /** Sets what each thread runs before it connects. */
+    public void onConnect(Consumer<InetSocketAddress> action) {
+        onConnect = action;
+    }
+
     /** Starts to connect from the calling process. */
     public Endpoint connect(InetSocketAddress address) {
+        onConnect.accept(address);
         Host from = currentHost();
         Host to = hosts.values().stream()
                 .filter(host -> host.address().equals(address.getAddress()))
@@ -116,11 +130,13 @@ public final class Network {
     }
 
     long latencyNanos(Host from, Host to, int connection) {
-        boolean isFar = !from.region().equals(to.region())
-                && !from.region().isEmpty()
-                && !to.region().isEmpty();
+        boolean isBetweenNodes = !from.region().isEmpty() && !to.region().isEmpty();
+        boolean isFar = isBetweenNodes && !from.region().equals(to.region());
         long nanos = isFar ? regionNanos : LOCAL_NANOS;
         nanos += scheduler.random().nextLong(nanos / 4 + 1);
+        if (isBetweenNodes && packetsPerLoss > 0 && scheduler.random().nextInt(packetsPerLoss) == 0) {
+            nanos += scheduler.random().nextLong(RETRANSMIT_NANOS_MAX);
+        }
         for (LinkFault fault : faults) {
             if (!fault.delay().equals(LinkFault.CUT) && affects(fault, from, to, connection)) {
                 nanos += fault.delay().toNanos();

@@ -9,6 +9,7 @@ import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.meridian.proto.RaftPeerGrpc;
 import io.meridian.simulation.cluster.Cluster;
+import io.meridian.simulation.cluster.Configuration;
 import io.meridian.simulation.cluster.Invariant;
 import io.meridian.simulation.cluster.Machine;
 import io.meridian.simulation.network.BlockingSocket;
@@ -25,26 +26,61 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public record AnonymousClient(Cluster cluster, Machine node) {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
+    private static final int COMMANDS = 12_000;
+
     public void requireRefusals() {
-        requireRefusal(Machine.RESP_PORT, "*2\r\n$4\r\nAUTH\r\n$300000\r\n" + "x".repeat(100_000));
-        requireRefusal(Machine.RESP_PORT, "*100000\r\n" + "$1\r\nx\r\n".repeat(10_000));
-        for (String token : List.of("", "Authorization: Bearer wrong\r\n")) {
-            for (String length :
-                    List.of("Content-Length: 300000\r\n\r\n", "Transfer-Encoding: chunked\r\n\r\n50000\r\n")) {
-                requireRefusal(
-                        Machine.REST_PORT,
-                        "POST /pipeline HTTP/1.1\r\nHost: node\r\n" + token + length + "x".repeat(100_000));
+        // A client has no rights after a failed login or a reset either.
+        for (String login : List.of("", "AUTH wrong\r\n", "AUTH " + Configuration.DATABASE_TOKEN + "\r\nRESET\r\n")) {
+            for (String start : List.of(
+                    "*2\r\n$4\r\nAUTH\r\n$30000\r\n" + "x".repeat(20_000),
+                    "*100\r\n" + "$1\r\nx\r\n".repeat(50),
+                    "*9\r\n" + ("$16000\r\n" + "x".repeat(16_000) + "\r\n").repeat(5),
+                    "x".repeat(40_000))) {
+                requireRefusal(Machine.RESP_PORT, login, start);
             }
         }
+        for (String path : List.of("/pipeline", "/v2/publish/x", "/produce/x")) {
+            for (String token : List.of("", "Authorization: Bearer wrong\r\n")) {
+                for (String length :
+                        List.of("Content-Length: 300000\r\n\r\n", "Transfer-Encoding: chunked\r\n\r\n50000\r\n")) {
+                    requireRefusal(
+                            Machine.REST_PORT,
+                            "",
+                            "POST " + path + " HTTP/1.1\r\nHost: node\r\n" + token + length + "x".repeat(100_000));
+                }
+            }
+        }
+        requireUnreadRepliesBounded();
         requireRefusedCall();
     }
 
-    private void requireRefusal(int port, String start) {
+    private void requireUnreadRepliesBounded() {
+        try (BlockingSocket socket =
+                BlockingSocket.connect(cluster.network(), node.address(Machine.RESP_PORT), TIMEOUT)) {
+            // Their errors are more than the socket takes.
+            socket.write("GET k\r\n".repeat(COMMANDS));
+            cluster.scheduler().sleep(TIMEOUT.toMillis());
+            for (int i = 0; i < COMMANDS; i++) {
+                var _ = socket.readLine();
+            }
+            throw Invariant.ANONYMOUS_CLIENTS.violated(node + " keeps " + COMMANDS + " unread replies");
+        } catch (IOException _) {
+            // The node has closed the connection.
+        }
+    }
+
+    /** @param before whole commands, one on each line */
+    private void requireRefusal(int port, String before, String start) {
         try (BlockingSocket socket = BlockingSocket.connect(cluster.network(), node.address(port), TIMEOUT)) {
+            socket.write(before);
+            for (long left = before.lines().count(); left > 0; left--) {
+                var _ = socket.readLine();
+            }
             socket.write(start);
             var _ = socket.readLine();
         } catch (SocketTimeoutException _) {
-            throw Invariant.ANONYMOUS_CLIENTS.violated(node + " waits for the rest of " + start.substring(0, 80));
+            throw Invariant.ANONYMOUS_CLIENTS.violated(
+                    node + " waits for the rest of " + before + start.substring(0, 80));
         } catch (IOException _) {
             // The node has closed the connection.
         }

@@ -34,9 +34,8 @@ public final class Owner {
     private final List<Database> databases;
     private final Map<String, Promise> creations = new LinkedHashMap<>();
     private final Map<String, Promise> deletions = new LinkedHashMap<>();
+    private final Map<String, String> survival = new HashMap<>();
     private final List<String> deleting = new ArrayList<>();
-    // By the number of cluster restores and the id: the UUID of the database that got it.
-    private final Map<List<Integer>, String> ids = new HashMap<>();
     // By the arguments of AUTH.
     private final Map<String, Promise> revokedLogins = new LinkedHashMap<>();
 
@@ -122,11 +121,12 @@ public final class Owner {
         }
     }
 
-    public Outcome deleteUser(Machine node, Database database) {
+    /** Deletes the user that {@link #addUser} has added, or takes its rights away. */
+    public Outcome revokeUser(Machine node, Database database, boolean deletes) {
         int restores = history.clusterRestores();
         long requestedNanos = cluster.scheduler().nowNanos();
-        Outcome outcome = call(node, database, "ACL DELUSER guest");
-        revoke(guestOf(database), outcome, restores, "DELUSER", requestedNanos);
+        Outcome outcome = call(node, database, deletes ? "ACL DELUSER guest" : "ACL SETUSER guest -@all");
+        revoke(guestOf(database), outcome, restores, deletes ? "DELUSER" : "-@all", requestedNanos);
         return outcome;
     }
 
@@ -180,11 +180,7 @@ public final class Owner {
     private void found(Database database, JsonNode record) {
         String uuid = record.path("database_id").asText();
         var known = cluster.find(uuid);
-        String first = known.map(found -> ids.putIfAbsent(List.of(history.clusterRestores(), found.id()), uuid))
-                .orElse(uuid);
-        if (!first.equals(uuid) && !history.mayLoseConfirmed()) {
-            throw Invariant.REVOCATIONS.violated(database + " has the id of the database " + first);
-        }
+        survival.put(database.label(), record.path("survive").asText());
         database.found(
                 known.map(found -> found.name()).orElse(database.name()),
                 uuid,
@@ -208,6 +204,11 @@ public final class Owner {
                                 record -> record.path("database_id").asText().equals(database.uuid())))
                         .ifPresentOrElse(record -> found(database, record), database::gone));
         return Optional.of(records);
+    }
+
+    /** Whether a database's record last said that it survives a region. */
+    public boolean wantsSurvival(Database database) {
+        return "region".equals(survival.get(database.label()));
     }
 
     /** Whether a database is gone although neither a deletion nor a restore can have removed it. */
@@ -245,7 +246,8 @@ public final class Owner {
 
     private void requireRefused(String token, Machine node) {
         try (RespClient client = new RespClient(cluster.network(), node.address(Machine.RESP_PORT), TIMEOUT)) {
-            if (client.call(("AUTH " + token).split(" ", -1)) instanceof Answer.Value) {
+            if (client.call(("AUTH " + token).split(" ", -1)) instanceof Answer.Value
+                    && !(token.endsWith(PASSWORD) && client.call("GET", "probe") instanceof Answer.Refused)) {
                 throw Invariant.REVOCATIONS.violated(node + " accepts the revoked login " + token);
             }
         } catch (ConnectException down) {

@@ -36,8 +36,11 @@ public final class Recovery {
     private static final Pattern REMOVE_GROUP = Pattern.compile("admin remove-group (\\S+) --supersede");
     private static final Pattern UNSERVED = Pattern.compile("database (\\S+) (?:belong|until)");
 
-    /** What the doctor may say about any cluster. An incomplete folder of lost writes stays until it is deleted. */
-    private static final Set<String> HARMLESS = Set.of("set-aside", "disk-hangs");
+    /**
+     * What the doctor may say about any cluster. An incomplete folder of lost writes stays until it is deleted, and a
+     * node reads its updated list of seeds only when it starts.
+     */
+    private static final Set<String> HARMLESS = Set.of("set-aside", "disk-hangs", "few-seeds");
 
     /** What it may say while a node is down for good. */
     private static final Set<String> OF_A_BROKEN_NODE =

@@ -4,7 +4,6 @@ package io.meridian.simulation.patch;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.classfile.ClassElement;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.ClassTransform;
@@ -14,8 +13,11 @@ import java.lang.classfile.CodeTransform;
 import java.lang.classfile.Instruction;
 import java.lang.classfile.Label;
 import java.lang.classfile.MethodModel;
+import java.lang.classfile.MethodTransform;
+import java.lang.classfile.Opcode;
 import java.lang.classfile.instruction.ConstantInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.MonitorInstruction;
 import java.lang.classfile.instruction.ReturnInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
@@ -24,16 +26,18 @@ import java.lang.instrument.Instrumentation;
 import java.lang.instrument.UnmodifiableClassException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -45,10 +49,17 @@ public final class RewritingLoader extends URLClassLoader {
     /** The packages that the worker shares with this loader. */
     private static final String SHARED = RewritingLoader.class.getPackageName() + ".";
 
+    /** The methods after which another thread can go on. */
+    private static final Set<String> HANDOVERS = Set.of(
+            "unlock", "unlockRead", "unlockWrite", "execute", "complete", "countDown", "unpark", "compareAndSet");
+
     private static @Nullable Instrumentation instrumentation;
 
     /** The class files that take the place of those on the class path, by the classes' names. */
     private Map<String, Path> replacements = Map.of();
+
+    /** The last version of each class that has been redefined, before it was rewritten. */
+    private final Map<String, byte[]> redefined = new HashMap<>();
 
     private RewritingLoader(URL[] classPath) {
         super(classPath, ClassLoader.getPlatformClassLoader());
@@ -113,16 +124,13 @@ public final class RewritingLoader extends URLClassLoader {
                     if (!initializerOf(bytes).equals(initializerOf(old))) {
                         return false;
                     }
-                    byte[] between = withoutChangedLambdas(old, bytes);
-                    if (between.length != old.length) {
-                        redefine(List.of(
-                                new ClassDefinition(loaded, rewrite(name, between, Bytecode.VERIFIABLE_FILES))));
-                    }
-                    changed.add(new ClassDefinition(loaded, rewrite(name, bytes, Bytecode.VERIFIABLE_FILES)));
+                    byte[] whole = withMethodsOf(redefined.getOrDefault(name, old), bytes);
+                    redefined.put(name, whole);
+                    changed.add(new ClassDefinition(loaded, rewrite(name, whole, Bytecode.VERIFIABLE_FILES)));
                 }
             }
             replacements = Map.copyOf(next);
-            redefine(changed);
+            Objects.requireNonNull(instrumentation).redefineClasses(changed.toArray(ClassDefinition[]::new));
             return true;
         } catch (NoSuchFileException
                 | ClassNotFoundException
@@ -133,23 +141,33 @@ public final class RewritingLoader extends URLClassLoader {
         }
     }
 
-    private static void redefine(List<ClassDefinition> classes)
-            throws ClassNotFoundException, UnmodifiableClassException {
-        Objects.requireNonNull(instrumentation).redefineClasses(classes.toArray(ClassDefinition[]::new));
+    /**
+     * Keeps the methods that a new version of a class lacks, because the JVM crashes some time after it has deleted a
+     * lambda's. Nor can it make one static, or the reverse, so such a method gets a second name.
+     */
+    private static byte[] withMethodsOf(byte[] old, byte[] next) {
+        Map<String, MethodModel> lacking = new LinkedHashMap<>();
+        ClassFile.of().parse(old).methods().forEach(method -> lacking.put(signatureOf(method), method));
+        String text = new String(next, StandardCharsets.ISO_8859_1);
+        for (MethodModel method : ClassFile.of().parse(next).methods()) {
+            String name = method.methodName().stringValue();
+            if (lacking.getOrDefault(signatureOf(method), method).flags().flagsMask()
+                    != method.flags().flagsMask()) {
+                // A name in the constant pool follows its length.
+                text = text.replace(
+                        (char) name.length() + name, (char) name.length() + name.replace("lambda$", "Lambda$"));
+            }
+        }
+        ClassModel renamed = ClassFile.of().parse(text.getBytes(StandardCharsets.ISO_8859_1));
+        renamed.methods().forEach(method -> lacking.remove(signatureOf(method)));
+        return Bytecode.VERIFIABLE_FILES.transformClass(
+                renamed,
+                ClassTransform.endHandler(type ->
+                        lacking.values().forEach(method -> type.transformMethod(method, MethodTransform.ACCEPT_ALL))));
     }
 
-    /** One redefinition cannot make a lambda's method static, or the reverse, but two can remove and add it. */
-    private static byte[] withoutChangedLambdas(byte[] old, byte[] next) {
-        List<MethodModel> methods = ClassFile.of().parse(next).methods();
-        Predicate<ClassElement> changes = element -> element instanceof MethodModel method
-                && methods.stream()
-                        .anyMatch(other -> other.methodName().equals(method.methodName())
-                                && other.methodType().equals(method.methodType())
-                                && other.flags().flagsMask() != method.flags().flagsMask());
-        ClassModel model = ClassFile.of().parse(old);
-        return model.elementStream().anyMatch(changes)
-                ? ClassFile.of().transformClass(model, ClassTransform.dropping(changes))
-                : old;
+    private static String signatureOf(MethodModel method) {
+        return method.methodName().stringValue() + method.methodType().stringValue();
     }
 
     /** The instructions of a class's static initializer, which a redefinition does not run again. */
@@ -197,6 +215,9 @@ public final class RewritingLoader extends URLClassLoader {
             probes.stream()
                     .filter(probe -> probe.observes(method))
                     .forEach(probe -> transforms.add(probe.reporting(method)));
+            if (isProduct && !className.startsWith("io/meridian/simulation/")) {
+                transforms.add(withPreemptionPoints((className + method.methodName()).hashCode()));
+            }
             if (Bytecode.isInitializer(method)) {
                 transforms.add(new MarkedInitializer(className));
             }
@@ -212,6 +233,17 @@ public final class RewritingLoader extends URLClassLoader {
                 && call.owner().name().equalsString("java/lang/AssertionError")) {
             Bytecode.hook(code.dup(), "assertionFails", "(Ljava/lang/AssertionError;)V");
         }
+    }
+
+    private static CodeTransform withPreemptionPoints(int site) {
+        return (code, element) -> {
+            code.with(element);
+            if ((element instanceof MonitorInstruction monitor && monitor.opcode() == Opcode.MONITOREXIT)
+                    || (element instanceof InvokeInstruction call
+                            && HANDOVERS.contains(call.name().stringValue()))) {
+                Bytecode.hook(code.loadConstant(site), "preemptionPoint", "(I)V");
+            }
+        };
     }
 
     /** Nothing would free the direct buffers of a killed process. */

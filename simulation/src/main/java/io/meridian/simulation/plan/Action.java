@@ -86,6 +86,8 @@ public enum Action {
     CLOCK_SKEW(Kind.FAULT),
     /** Of a whole process, or of one thread. */
     STALL(Kind.FAULT),
+    /** One random node or thread after another stalls for up to a second and a half, as on overloaded machines. */
+    STUTTER(Kind.FAULT),
     /** The database's leader pauses until another has taken a write. Reads wait in its sockets meanwhile. */
     PAUSED_LEADER(Kind.FAULT),
     SLOW_SYNC(Kind.FAULT),

@@ -94,19 +94,20 @@ final class AimedPlans {
         return draft.plan(draft.anyNodes(), List.of());
     }
 
-    /** A failover, operations in the region that it loses, and one more once the survivors have taken over. */
+    /** A failover, operations in the region that it loses, one once the survivors have taken over, and one before the replay. */
     static Plan splitBrain(Draft draft) {
         List<Action> all =
-                Stream.generate(() -> draft.oneOf(DIVERGING)).limit(3).toList();
+                Stream.generate(() -> draft.oneOf(DIVERGING)).limit(4).toList();
         draft.prepareFor(all);
-        Target lost = draft.oneOf(List.of(Target.DATABASE_LEADER, Target.METADATA_LEADER));
+        Target lost = draft.oneOf(List.of(Target.DATABASE_LEADER, Target.DATABASE_LEADER, Target.METADATA_LEADER));
         draft.add(draft.step(Trigger.IDLE, draft.upTo(1_000), Action.FAILOVER)
                 .at(lost)
                 .lasting(draft.random.nextInt(2_000, 20_000)));
         for (Action action : all.subList(0, 2)) {
             draft.add(draft.step(Trigger.AT_ONCE, 1 + draft.upTo(1_000), action).at(Target.LOST_REGION));
         }
-        draft.add(draft.step(Trigger.EPOCH_BEGUN, draft.upTo(5_000), all.getLast()));
+        draft.add(draft.step(Trigger.EPOCH_BEGUN, draft.upTo(5_000), all.get(2)));
+        draft.add(draft.step(Trigger.IDLE, 0, all.getLast()));
         return draft.plan(draft.anyNodes(), List.of());
     }
 

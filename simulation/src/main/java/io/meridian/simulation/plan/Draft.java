@@ -55,7 +55,7 @@ final class Draft {
 
     /** These last long, because they show only in what happens meanwhile. */
     private static final Set<Action> LASTING =
-            EnumSet.of(Action.LAGGING_LOG, Action.STALLED_REPAIR, Action.MISSING_VOLUME);
+            EnumSet.of(Action.STUTTER, Action.LAGGING_LOG, Action.STALLED_REPAIR, Action.MISSING_VOLUME);
 
     final SplittableRandom random;
     private final long seed;
@@ -89,12 +89,16 @@ final class Draft {
             before.add(Action.BACK_UP_CLUSTER);
         }
         if (actions.contains(Action.RESTORE_DATABASE)) {
-            if (random.nextBoolean()) {
+            if (random.nextInt(3) != 0) {
                 before.add(Action.PLACE_PREFIX);
             }
             before.add(Action.BACK_UP_DATABASE);
         }
-        if (random.nextInt(4) == 0) {
+        // A new cluster lacks most of the states that an old one has.
+        if (actions.stream().anyMatch(MOVES::contains) && random.nextInt(strays ? 2 : 6) == 0) {
+            before.add(Action.PLACE_PREFIX);
+        }
+        if (random.nextInt(strays ? 3 : 4) == 0) {
             before.add(oneOf(List.of(Action.MOVE, Action.PLACE_PREFIX, Action.CHANGE_MEMBERS, Action.SWITCHOVER)));
         }
         if (actions.contains(Action.REPLAY)) {
@@ -208,6 +212,15 @@ final class Draft {
         return oneOf(needsVoters ? WITH_THREE_VOTERS : SMALL);
     }
 
+    /** One of these clusters, if possible one in which the steps have something to do. */
+    List<Integer> suitable(List<List<Integer>> choices) {
+        List<List<Integer>> fitting = choices.stream()
+                .filter(nodes -> nodes.contains(3) || NEEDING_VOTERS.stream().noneMatch(this::has))
+                .filter(nodes -> nodes.contains(2) || !has(Action.REPLACE_VOTERS))
+                .toList();
+        return oneOf(fitting.isEmpty() ? choices : fitting);
+    }
+
     private boolean isAboutSurvival() {
         return Stream.of(Action.CHANGE_SURVIVAL, Action.REPLACE_VOTERS, Action.REGION_OUTAGE)
                 .anyMatch(this::has);
@@ -221,7 +234,7 @@ final class Draft {
                 oneOf(List.of(4, 30, 80, 160)),
                 oneOf(List.of(2, 5, 15, 1_800)),
                 random.nextInt(4) != 0,
-                random.nextInt(8) < (isAboutSurvival() ? 1 : strays ? 5 : 7)
+                random.nextInt(8) < (has(Action.REPLACE_VOTERS) ? 0 : isAboutSurvival() ? 1 : strays ? 5 : 7)
                         ? Shape.Spread.NONE
                         : oneOf(List.of(Shape.Spread.MANAGED, Shape.Spread.ALL)));
         int spare = nodes.indexOf(3);
@@ -234,6 +247,10 @@ final class Draft {
             steps.add(
                     strays && (changesMembers || random.nextBoolean()) ? prepared : steps.size(),
                     new Step(Trigger.AT_ONCE, upTo(3_000), Action.CRASH, Target.ANY, database, machine, 300));
+            if (strays && !has(Action.REBALANCE)) {
+                // By then the others have noticed.
+                steps.add(step(Trigger.IDLE, 4_500, Action.CHANGE_MEMBERS));
+            }
         } else if (random.nextInt(4) == 0) {
             // The checks then see only what snapshots and logs have.
             steps.add(step(Trigger.IDLE, upTo(2_000), Action.BLACKOUT).lasting(300));
@@ -261,10 +278,11 @@ final class Draft {
         for (Clients kind : Clients.values()) {
             // The rarer ones cost the most real time.
             int percent = switch (kind) {
-                case LARGE_VALUE, EDGE, TENANTS, ANONYMOUS -> 8;
-                case CONSUMER_GROUP, SCHEDULE -> 12;
-                case SEARCH, OUTBOX, EXPIRY -> 25;
-                case KEYS, QUEUE, TOPICS, BALANCED, MIXED, TYPES -> 33;
+                case ANONYMOUS -> 4;
+                case LARGE_VALUE, EDGE, TENANTS -> 8;
+                case CONSUMER_GROUP, SCHEDULE -> 15;
+                case OUTBOX, TYPES, SEARCH, EXPIRY -> 33;
+                case KEYS, QUEUE, TOPICS, BALANCED, MIXED -> 45;
             };
             if (random.nextInt(100) < percent) {
                 clients.add(kind);

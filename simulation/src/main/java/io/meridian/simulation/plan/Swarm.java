@@ -29,7 +29,7 @@ final class Swarm {
             Action.DAMAGED_REPLICA);
 
     /** These matter only through what happens while they last, so each begins before the other steps. */
-    private static final List<Action> CONDITIONS = List.of(Action.REBALANCE, Action.STALLED_REPAIR);
+    private static final List<Action> CONDITIONS = List.of(Action.REBALANCE, Action.STALLED_REPAIR, Action.STUTTER);
 
     private Swarm() {}
 
@@ -52,11 +52,13 @@ final class Swarm {
     static Plan of(Theme theme, Draft draft) {
         List<Action> subset = new ArrayList<>(draft.someOf(theme.pools.operations(), draft.random.nextInt(1, 4)));
         subset.addAll(draft.someOf(theme.pools.faults(), draft.random.nextInt(1, 5)));
+        if (draft.random.nextInt(4) == 0) {
+            subset.add(Action.STUTTER);
+        }
         List<Action> all = repeated(subset, draft);
-
         draft.prepareFor(subset);
         keepGoing(all, draft);
-        return draft.plan(draft.oneOf(theme.pools.nodes()), theme.pools.clients());
+        return draft.plan(draft.suitable(theme.pools.nodes()), theme.pools.clients());
     }
 
     /** Each action as often as its rate says, in a random order. */

@@ -62,6 +62,7 @@ enum Theme {
                     ONE_WAY_PARTITION,
                     BROKEN_LINKS,
                     SLOW_LINK,
+                    MISSING_VOLUME,
                     CLOCK_SKEW),
             List.of(Clients.MIXED, Clients.QUEUE, Clients.EXPIRY),
             List.of(List.of(3), List.of(3, 1), List.of(3, 1))),
@@ -81,7 +82,7 @@ enum Theme {
             List.of(Clients.BALANCED),
             List.of(List.of(1, 2), List.of(1, 3), List.of(1, 3), List.of(1, 4), List.of(1, 5), List.of(1, 3, 1))),
     STORAGE(
-            List.of(SLEEP, SLEEP, MOVE, BACK_UP_CLUSTER, CHANGE_MEMBERS),
+            List.of(SLEEP, SLEEP, MOVE, BACK_UP_CLUSTER, CHANGE_MEMBERS, UPGRADE),
             List.of(
                     BLACKOUT,
                     POWER_LOSS,
@@ -113,7 +114,7 @@ enum Theme {
             List.of(REBALANCE),
             List.of(POWER_LOSS, CRASH, NODE_PARTITION, STALLED_REPAIR, FULL_DISK),
             List.of(Clients.TOPICS),
-            List.of(List.of(3), List.of(3, 1))),
+            List.of(List.of(3), List.of(3, 1), List.of(1, 1), List.of(1, 1, 1))),
     SURVIVAL(
             List.of(CHANGE_SURVIVAL, CHANGE_SURVIVAL, REPLACE_VOTERS, CREATE, FAILOVER, CHANGE_MEMBERS),
             List.of(REGION_OUTAGE),

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs one thread at a time, chosen by the seed, and advances virtual time when none can run.
  *
- * <p>A thread runs until it blocks or touches a file. Everything here runs on the carrier, which is the thread that
- * calls {@link #run}, or on the virtual thread that is mounted on it. The simulator's state therefore needs no locks.
+ * <p>A thread runs until it blocks, touches a file or is {@linkplain #preemptAt preempted}. Everything here runs on the
+ * carrier, which is the thread that calls {@link #run}, or on the virtual thread that is mounted on it. The simulator's
+ * state therefore needs no locks.
  */
 public final class Scheduler {
     /** The time that each step takes, so that threads that never sleep do not stop the clock. */
@@ -37,7 +38,14 @@ public final class Scheduler {
 
     private static final long LAG_NANOS_MAX = 40_000_000;
 
+    /** A site rests for up to this long after a preemption, so that a rare one is hit as often as a busy one. */
+    private static final long SITE_REST_NANOS_MAX = 1_000_000_000;
+
+    private static final int SITES = 1 << 13;
+
     private final SplittableRandom random;
+    // By site: when it may preempt a thread again; 0 before its first use.
+    private final long[] siteDueNanos = new long[SITES];
     private final Timers timers = new Timers();
     private final List<SimulatedThread> runnable = new ArrayList<>();
     private final List<SimulatedProcess> processes = new ArrayList<>();
@@ -48,6 +56,7 @@ public final class Scheduler {
     private @Nullable SimulatedProcess spawningIn;
     private @Nullable PrintWriter trace;
     private BiPredicate<String, String> isSlow = (_, _) -> false;
+    private int sitesPerPreempting;
     private int threadsCreated;
     private long nowNanos;
     private long hash;
@@ -230,6 +239,30 @@ public final class Scheduler {
      */
     public void slowDown(BiPredicate<String, String> threads) {
         isSlow = threads;
+    }
+
+    /** Makes one in this many of the product's preemption points take effect; none for 0. */
+    public void usePreemptionPoints(int sites) {
+        sitesPerPreempting = sites;
+    }
+
+    /** Sometimes stops a node's thread between two critical sections, or after it has woken another. */
+    void preemptAt(int site) {
+        int slot = site & (SITES - 1);
+        if (sitesPerPreempting == 0
+                || siteDueNanos[slot] > nowNanos
+                || initializers > 0
+                || currentProcess().equals(harness)) {
+            return;
+        }
+        if (siteDueNanos[slot] == 0 && random.nextInt(sitesPerPreempting) != 0) {
+            siteDueNanos[slot] = Long.MAX_VALUE;
+        } else if (random.nextBoolean()) {
+            siteDueNanos[slot] = nowNanos + random.nextLong(SITE_REST_NANOS_MAX);
+            delay(random.nextLong(LAG_NANOS_MAX >> random.nextInt(6)));
+        } else {
+            siteDueNanos[slot] = nowNanos;
+        }
     }
 
     /** Stops all threads of a process for a while, as a long garbage collection does. */

@@ -111,6 +111,11 @@ public final class ThreadHooks implements ThreadHandler {
     }
 
     @Override
+    public void preemptionPoint(int site) {
+        scheduler.preemptAt(site);
+    }
+
+    @Override
     public @Nullable Thread startStandIn(Thread thread) {
         if (thread.getClass().getName().equals("jdk.internal.misc.InnocuousThread")) {
             return null;

@@ -36,6 +36,7 @@ import io.meridian.simulation.runtime.Scheduler;
 import io.meridian.simulation.runtime.ThreadHooks;
 import io.meridian.simulation.step.Steps;
 import io.meridian.simulation.workload.Contents;
+import io.meridian.simulation.workload.Tenants;
 import io.meridian.simulation.workload.Workload;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,6 +45,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -75,6 +77,10 @@ final class Scenario {
     private final Replays replays;
     private final Map<Threshold, Integer> thresholds = new HashMap<>();
 
+    private static final class TimeUpException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
     private Scenario(Plan plan, Scheduler scheduler, Timeline timeline, Path folder) throws IOException {
         this.signals = new Signals(scheduler);
         Network network = new Network(scheduler, Duration.ofMillis(plan.shape().roundTripMillis()));
@@ -91,7 +97,7 @@ final class Scenario {
         this.members = new MemberWatch(plan, cluster, history);
         this.replicas = new ReplicaWatch(cluster, history, signals, durability, members);
         this.people = new People(cluster, history);
-        this.workload = new Workload(plan, cluster, history, owner);
+        this.workload = new Workload(plan, cluster, history, owner, signals);
         this.steps =
                 new Steps(plan, new Steps.Parts(cluster, admin, owner, people, history, replicas, signals, databases));
         this.recovery = new Recovery(cluster, admin, owner, history, databases);
@@ -99,9 +105,11 @@ final class Scenario {
     }
 
     /** Runs a plan on the calling thread, with its files in a new folder. */
-    static Report run(Plan plan, Scheduler scheduler, Path folder, boolean keepsTimeline) throws IOException {
+    static Report run(WorkerMain.Request request, Scheduler scheduler, Path folder) throws IOException {
+        var _ = scheduler.after(
+                TimeUnit.SECONDS.toNanos(request.secondsMax()), () -> scheduler.fail(new TimeUpException()));
         try (Timeline timeline = new Timeline(scheduler)) {
-            return new Scenario(plan, scheduler, timeline, folder).run(keepsTimeline);
+            return new Scenario(request.plan(), scheduler, timeline, folder).run(request.keepsTimeline());
         }
     }
 
@@ -208,11 +216,22 @@ final class Scenario {
         int threadsPerSlow = plan.tuning().oneOf("threads per slow one", List.of(0, 10, 10, 4));
         scheduler.slowDown(
                 (node, thread) -> threadsPerSlow > 0 && plan.tuning().isRarely(node + " " + thread, threadsPerSlow));
+        scheduler.usePreemptionPoints(plan.tuning().oneOf("sites per preempting one", List.of(0, 2, 4, 8)));
+        cluster.network().losePackets(plan.tuning().oneOf("packets per loss", List.of(0, 200, 40)));
+        // The first groups' time then stays ahead of the wall clock, and of that of later groups.
+        boolean startsAhead = plan.tuning().isRarely("clocks ahead at first", 5);
+        cluster.machines().forEach(machine -> machine.setClockAhead(Duration.ofHours(startsAhead ? 4 : 0)));
         if (!cluster.start()) {
             throw Invariant.LIVENESS.violated("a new cluster does not become ready");
         }
+        if (startsAhead) {
+            scheduler.sleep(1_500);
+            timeline.add("all clocks are set back to the true time");
+            cluster.machines().forEach(machine -> machine.setClockAhead(Duration.ZERO));
+            scheduler.sleep(4_000);
+        }
         steps.prepare();
-        workload.start(databases, replicas, signals);
+        workload.start(databases, replicas);
         scheduler.spawn(scheduler.harness(), "topology", this::watchTopology);
         scheduler.sleep(400);
         history.markReplicated();
@@ -239,8 +258,15 @@ final class Scenario {
             lostWrites = replays.replayAll();
             recovery.awaitHealth();
         }
+        members.requireSpread(databases.stream()
+                .filter(database -> database.exists() && owner.wantsSurvival(database))
+                .toList());
         check(lostWrites);
         timeline.add("the data has been checked");
+        if (!history.isUnbroken()) {
+            // What a failover or a restore has left behind may show only in the next operation.
+            new Tenants(cluster, history, owner, databases, scheduler.random()).createAndUse();
+        }
         checkBackups();
         cluster.machines().forEach(machine -> machine.disk().requireRenamesSynced());
     }
@@ -280,7 +306,7 @@ final class Scenario {
     private void checkBackups() {
         boolean isContinuous = plan.shape().retainsLog()
                 && history.isUnbroken()
-                && Stream.of(Action.CLOCK_SKEW, Action.LOST_DISK, Action.DAMAGED_REPLICA)
+                && Stream.of(Action.CLOCK_SKEW, Action.LOST_DISK, Action.DAMAGED_REPLICA, Action.MISSING_VOLUME)
                         .noneMatch(plan::has);
         new BackupCheck(cluster, isContinuous, !replicas.moveStepsNanos().isEmpty()).requireAll();
         steps.restoreBackups(checked()::contains, backup -> {
@@ -333,9 +359,10 @@ final class Scenario {
     }
 
     private Report report(Optional<Throwable> failure, boolean keepsTimeline) {
-        Optional<ViolationException> violation = failure.map(thrown -> thrown instanceof ViolationException known
-                ? known
-                : Invariant.SIMULATOR.violated(ViolationException.stackTraceOf(thrown)));
+        Optional<ViolationException> violation = failure.filter(thrown -> !(thrown instanceof TimeUpException))
+                .map(thrown -> thrown instanceof ViolationException known
+                        ? known
+                        : Invariant.SIMULATOR.violated(ViolationException.stackTraceOf(thrown)));
         return new Report(
                 violation.map(ViolationException::invariant).orElse(null),
                 violation.map(found -> String.valueOf(found.getMessage())).orElse(""),

@@ -32,9 +32,10 @@ public final class WorkerMain {
      * A plan to run.
      *
      * @param keepsTimeline whether to report the timeline even if the plan passes
+     * @param secondsMax the simulated time after which it counts as passed
      * @param mutated the class files of a mutant, by the classes' names
      */
-    public record Request(Plan plan, boolean keepsTimeline, Map<String, Path> mutated) {}
+    public record Request(Plan plan, boolean keepsTimeline, long secondsMax, Map<String, Path> mutated) {}
 
     private WorkerMain() {}
 
@@ -52,8 +53,7 @@ public final class WorkerMain {
             Scheduler scheduler = new Scheduler(request.plan().seed());
             Thread watchdog = Thread.ofPlatform().daemon().start(() -> watch(scheduler));
             PrintWriter trace = trace(scheduler, request.plan());
-            Report report = Scenario.run(
-                    request.plan(), scheduler, Path.of("scenario").toAbsolutePath(), request.keepsTimeline());
+            Report report = Scenario.run(request, scheduler, Path.of("scenario").toAbsolutePath());
             trace.close();
             watchdog.interrupt();
             Reach.save();

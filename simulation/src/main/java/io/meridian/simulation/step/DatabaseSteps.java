@@ -2,6 +2,7 @@
 package io.meridian.simulation.step;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.meridian.chaos.client.Answer;
 import io.meridian.chaos.history.Outcome;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.Survival;
@@ -9,6 +10,7 @@ import io.meridian.simulation.check.Activities.Effect;
 import io.meridian.simulation.check.History;
 import io.meridian.simulation.check.Restore;
 import io.meridian.simulation.client.Http;
+import io.meridian.simulation.client.RespClient;
 import io.meridian.simulation.cluster.Cluster;
 import io.meridian.simulation.cluster.Database;
 import io.meridian.simulation.cluster.Invariant;
@@ -18,16 +20,20 @@ import io.meridian.simulation.operator.Owner;
 import io.meridian.simulation.plan.Shape;
 import io.meridian.simulation.plan.Target;
 import io.meridian.simulation.runtime.Scheduler;
+import io.meridian.simulation.workload.OldLogins;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** What an owner does to a managed database, and sleep. */
 final class DatabaseSteps {
@@ -96,18 +102,27 @@ final class DatabaseSteps {
     }
 
     Effect rotate(Attempt attempt) {
-        return onManaged(attempt, database -> effectOf(owner.rotate(attempt.node(), database)));
+        return onManaged(
+                attempt,
+                database -> new OldLogins(cluster, history, database, database.token())
+                        .around(() -> effectOf(owner.rotate(attempt.node(), database))));
     }
 
     Effect revokeUser(Attempt attempt) {
-        return switch (owner.deleteUser(attempt.node(), attempt.database())) {
+        Database database = attempt.database();
+        boolean deletes = cluster.tuning().oneOf("deletes users", List.of(true, false));
+        return switch (new OldLogins(cluster, history, database, Owner.guestOf(database))
+                .around(() -> owner.revokeUser(attempt.node(), database, deletes))) {
             case OK, UNKNOWN -> Effect.DONE;
             case FAIL -> Effect.REFUSED;
         };
     }
 
     Effect delete(Attempt attempt) {
-        return onManaged(attempt, database -> effectOf(owner.delete(attempt.node(), database)));
+        return onManaged(
+                attempt,
+                database -> new OldLogins(cluster, history, database, database.token())
+                        .around(() -> effectOf(owner.delete(attempt.node(), database))));
     }
 
     Effect relocate(Attempt attempt) {
@@ -197,6 +212,45 @@ final class DatabaseSteps {
             }
             return effectOf(response);
         });
+    }
+
+    /** Backs a database up again in a healthy cluster, without one of its lists, and restores exactly its keys. */
+    void requireRoundTrip(Database database) {
+        Optional<Set<?>> before = keysOf(database, "DEL", Database.RETRIED);
+        String path = "create-backup/" + database.uuid();
+        Http.Response made = owner.send(cluster.anyServing(), "POST", path, Map.of("name", "last"));
+        if (!isFinished(made)) {
+            return;
+        }
+        history.addBreak();
+        Http.Response restored = owner.send(
+                cluster.anyServing(),
+                "POST",
+                "restore-backup/" + database.uuid(),
+                Map.of("backup_id", made.headers().getOrDefault("meridian-backup-id", "")));
+        Optional<Set<?>> after = keysOf(database, "PING");
+        if (!isFinished(restored)
+                || (before.isPresent() && after.isPresent() && !before.get().containsAll(after.get()))) {
+            throw Invariant.RESTORES.violated(
+                    database + " had the keys " + before + ", and has " + after + " after " + restored);
+        }
+    }
+
+    /** Empty if the node refuses that command, or the list of keys. */
+    private Optional<Set<?>> keysOf(Database database, String... first) {
+        try (RespClient client =
+                new RespClient(cluster.network(), cluster.anyServing().address(Machine.RESP_PORT), PATIENCE)) {
+            return Stream.of(
+                                            new String[] {"AUTH", database.token()},
+                                            new String[] {"MERIDIAN", "CONSISTENCY", "linearizable"},
+                                            first)
+                                    .allMatch(command -> client.call(command) instanceof Answer.Value)
+                            && client.call("KEYS", "*") instanceof Answer.Value(List<?> keys)
+                    ? Optional.of(Set.copyOf(keys))
+                    : Optional.empty();
+        } catch (ConnectException _) {
+            return Optional.empty();
+        }
     }
 
     /** Restores each backup in a healthy cluster. A failover or a cluster's restore may have lost its record. */

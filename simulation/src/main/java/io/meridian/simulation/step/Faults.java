@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -141,33 +142,6 @@ final class Faults {
         node.hold();
         node.loseDisk();
         return lastUntil(attempt, node::release);
-    }
-
-    /** The nodes are cut off, because one that took on a new vote could not get its old directory back. */
-    Effect unmountVolumes(Attempt attempt) {
-        Machine node = attempt.target();
-        List<Machine> region = cluster.machinesOf(node.region()).stream()
-                .filter(cluster.initialMachines()::contains)
-                .toList();
-        if (cluster.isNew()
-                || !region.contains(node)
-                || cluster.machines().stream().anyMatch(any -> any.disk().isUnmounted())) {
-            return Effect.NONE;
-        }
-        // All voters of a group would bootstrap it again, which only 'initial-cluster-state: existing' prevents.
-        List<Machine> machines = Stream.concat(Stream.of(node), region.stream())
-                .distinct()
-                .limit(region.size() > 2 ? 2 : 1)
-                .toList();
-        Cluster.Outdated file = attempt.oneOf(List.of(Cluster.Outdated.values()));
-        announce(attempt, machines + " start without their volumes, with the configuration " + file, node.region());
-        Runnable reconnect = isolate(machines.stream().map(Machine::host).toList()::contains);
-        cluster.configureUnmounted(file);
-        machines.forEach(machine -> machine.restartAfter(machine.disk()::unmount));
-        return lastUntil(attempt, () -> {
-            machines.forEach(machine -> machine.restartAfter(machine.disk()::mount));
-            reconnect.run();
-        });
     }
 
     Effect stallRepairs(Attempt attempt, ReplicaWatch replicas) {
@@ -370,6 +344,13 @@ final class Faults {
         };
     }
 
+    /** Returns what lets clients and the operator reach these hosts again. */
+    Runnable turnClientsAway(List<Host> hosts) {
+        LinkFault fault = LinkFault.cut((from, to) -> from.equals(cluster.harnessHost()) && hosts.contains(to));
+        cluster.network().add(fault);
+        return () -> cluster.network().remove(fault);
+    }
+
     /** Whether a region is cut off from all others. */
     boolean isIsolated(String region) {
         return isolated.stream()
@@ -534,6 +515,24 @@ final class Faults {
             process.stallOneThread(time);
         }
         return lastUntil(attempt, () -> {});
+    }
+
+    Effect stutter(Attempt attempt) {
+        announce(attempt, "the nodes stutter");
+        SplittableRandom random = attempt.random();
+        long endNanos = scheduler.nowNanos() + attempt.step().millis() * 1_000_000L;
+        while (scheduler.nowNanos() < endNanos) {
+            Duration time = Duration.ofMillis(random.nextInt(random.nextBoolean() ? 300 : 1_500));
+            cluster.anyServing().process().ifPresent(process -> {
+                if (random.nextBoolean()) {
+                    scheduler.pause(process, time);
+                } else {
+                    process.stallOneThread(time);
+                }
+            });
+            scheduler.sleep(random.nextInt(600));
+        }
+        return Effect.DONE;
     }
 
     Effect slowDownSyncs(Attempt attempt) {

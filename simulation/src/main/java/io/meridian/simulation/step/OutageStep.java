@@ -27,8 +27,13 @@ record OutageStep(Plan plan, Cluster cluster, Activities activities, Faults faul
     private static final Duration RECOVERY_MAX = Duration.ofSeconds(10);
 
     /** The operations that make a database refuse writes by themselves, or that take other regions down. */
-    private static final List<Action> HINDERING =
-            List.of(Action.FAILOVER, Action.RESTORE_CLUSTER, Action.RESTORE_DATABASE, Action.DELETE, Action.ROTATE);
+    private static final List<Action> HINDERING = List.of(
+            Action.FAILOVER,
+            Action.RESTORE_CLUSTER,
+            Action.RESTORE_DATABASE,
+            Action.DELETE,
+            Action.ROTATE,
+            Action.UPGRADE);
 
     Effect perform(Attempt attempt) {
         Scheduler scheduler = cluster.scheduler();

@@ -43,6 +43,7 @@ public final class Steps {
 
     private static final Duration TRIGGER_TIMEOUT = Duration.ofSeconds(6);
     private static final int TRIGGER_ROUNDS_MAX = 4;
+    private static final int BURST_LEAD_MILLIS_MAX = 13;
     private static final Duration STEP_TIMEOUT = Duration.ofMinutes(30);
 
     /** An operator repeats a command that gets no answer, or is refused because another change is in progress. */
@@ -138,6 +139,15 @@ public final class Steps {
             if (!plan.has(Action.CREATE)) {
                 var _ = owner.create(cluster.anyServing(), databases.get(2), placement);
             }
+            // The rebalancer must not mix these with databases that have other read regions.
+            List<String> others = new ArrayList<>(cluster.regions());
+            others.removeIf(region -> region.equals(placement.get("primary_region"))
+                    || ((List<?>) placement.getOrDefault("read_regions", List.of())).contains(region));
+            databases.add(Database.labelled("news"));
+            var _ = owner.create(
+                    cluster.anyServing(),
+                    databases.getLast(),
+                    Map.of("primary_region", placement.getOrDefault("primary_region", ""), "read_regions", others));
             topology.pin(database);
             topology.addSpareNodes(database, 1 + Math.floorMod(plan.placement(), 3));
         }
@@ -155,11 +165,16 @@ public final class Steps {
             Optional<String> triggeredAt = await(step.trigger(), step.trigger().occurrence(step.choice()));
             triggeredAt.ifPresent(_ -> fired.add(step.trigger()));
             if (step.delayMillis() > 0) {
-                scheduler.sleep(step.delayMillis());
+                // The step should meet calls in flight.
+                int leadMillis = Math.min(step.delayMillis(), Math.floorMod(step.choice(), BURST_LEAD_MILLIS_MAX));
+                scheduler.sleep(step.delayMillis() - leadMillis);
+                signals.beginBurst();
+                scheduler.sleep(leadMillis);
             }
             running++;
             scheduler.spawn(scheduler.harness(), "step", () -> {
                 perform(step, triggeredAt);
+                signals.beginBurst();
                 running--;
             });
             if (step.action().runsAlone()) {
@@ -175,6 +190,9 @@ public final class Steps {
 
     /** Restores each backup of a database that has completed, and lets the caller compare the result. */
     public void restoreBackups(Predicate<Database> isChecked, Consumer<DatabaseBackup> compare) {
+        if (plan.has(Action.RESTORE_DATABASE) && isChecked.test(databases.get(1))) {
+            managed.requireRoundTrip(databases.get(1));
+        }
         managed.restoreAll(isChecked, plan.has(Action.BACKUP_OUTAGE), compare);
     }
 
@@ -218,11 +236,20 @@ public final class Steps {
             Machine target = targetOf(step, database, triggeredAt);
             boolean isAimed = step.target() == Target.LOST_REGION
                     || (step.target() == Target.METADATA_LEADER && action == Action.CREATE);
-            Machine node = isAimed && target.isServing() ? target : cluster.anyServing();
+            Machine node = isAimed && target.isServing() ? target : anySurviving();
             effect = perform(new Attempt(step, target, node, database, random, activity));
             activity.end(effect);
             cluster.timeline().add("step " + (plan.steps().indexOf(step) + 1) + ", " + action + ": " + effect);
         }
+    }
+
+    /** An operator mostly avoids a region that is lost. */
+    private Machine anySurviving() {
+        Machine node = cluster.anyServing();
+        for (int i = 0; i < 2 && failover.lostNode().map(Machine::region).equals(Optional.of(node.region())); i++) {
+            node = cluster.anyServing();
+        }
+        return node;
     }
 
     private Machine targetOf(Step step, Database database, Optional<String> triggeredAt) {
@@ -324,7 +351,7 @@ public final class Steps {
             case RESTART -> faults.restart(attempt);
             case POWER_LOSS -> faults.losePower(attempt);
             case LOST_DISK -> faults.loseDisk(attempt);
-            case MISSING_VOLUME -> faults.unmountVolumes(attempt);
+            case MISSING_VOLUME -> new MissingVolumeStep(cluster, faults).perform(attempt);
             case STALLED_REPAIR -> faults.stallRepairs(attempt, replicas);
             case BACKUP_OUTAGE -> faults.failBackupTarget(attempt);
             case COLD_VALUES -> faults.forceValuesCold(attempt);
@@ -341,6 +368,7 @@ public final class Steps {
             case LAGGING_LOG -> faults.holdBackLog(attempt);
             case CLOCK_SKEW -> faults.skewClock(attempt);
             case STALL -> faults.stall(attempt);
+            case STUTTER -> faults.stutter(attempt);
             case SLOW_SYNC -> faults.slowDownSyncs(attempt);
             case FAILED_SYNC -> faults.failSyncs(attempt);
         };

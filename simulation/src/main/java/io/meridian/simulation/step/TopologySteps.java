@@ -31,6 +31,9 @@ final class TopologySteps {
     /** Enough for a few steps of the rebalancer. */
     private static final long REBALANCING_MILLIS = 10_000;
 
+    private static final List<List<String>> PREFIXES = List.of(
+            List.of(Database.PREFIX), List.of(Database.OTHER_PREFIX), List.of(Database.PREFIX, Database.OTHER_PREFIX));
+
     private final Cluster cluster;
     private final Admin admin;
     private final Signals signals;
@@ -78,12 +81,20 @@ final class TopologySteps {
         return moveCommand(attempt).map(command -> run(attempt, command)).orElse(Effect.NONE);
     }
 
+    /** Places one prefix, or both in the same group. */
     Effect placePrefix(Attempt attempt) {
-        return destination(attempt)
-                .map(to -> run(
-                        attempt,
-                        "place-prefix name=" + attempt.database().name() + " prefix=" + Database.PREFIX + " to=" + to))
-                .orElse(Effect.NONE);
+        List<String> prefixes = cluster.tuning().isStandard()
+                ? List.of(Database.PREFIX)
+                : PREFIXES.get(Math.floorMod(attempt.step().choice(), PREFIXES.size()));
+        Effect effect = Effect.NONE;
+        for (String to : destination(attempt).stream().toList()) {
+            for (String prefix : prefixes) {
+                Effect placed = run(
+                        attempt, "place-prefix name=" + attempt.database().name() + " prefix=" + prefix + " to=" + to);
+                effect = effect == Effect.DONE ? effect : placed;
+            }
+        }
+        return effect;
     }
 
     Effect cancelMove(Attempt attempt) {
@@ -150,7 +161,7 @@ final class TopologySteps {
         if (cluster.tuning().isRarely("pinned database", 3)) {
             require("rebalance pin=" + database.name());
         }
-        if (cluster.tuning().isRarely("pinned group", 3)) {
+        if (cluster.tuning().isRarely("pinned group", 2)) {
             cluster.groupOf(database).ifPresent(group -> require("rebalance pin=" + group.id()));
         }
     }
@@ -178,6 +189,11 @@ final class TopologySteps {
         if (!cluster.tuning().isStandard() && attempt.step().choice() % 3 == 0) {
             return dropVoter(attempt);
         }
+        if (!cluster.tuning().isStandard() && attempt.step().choice() % 4 == 0) {
+            return exchangeNodes(
+                    attempt,
+                    neighbours.size() > 2 && attempt.random().nextBoolean() ? neighbours.subList(0, 2) : List.of(node));
+        }
         return switch (attempt.random().nextInt(neighbours.size() > 1 ? 8 : 4)) {
             case 0, 1 -> addNode(attempt, node.region(), attempt.random().nextBoolean());
             case 2 -> spreadVoters(attempt);
@@ -196,13 +212,29 @@ final class TopologySteps {
                 "limit-replicas count=" + count + " region=" + attempt.target().region());
     }
 
+    /** Replaces old machines with new ones, one after the other. */
+    private Effect exchangeNodes(Attempt attempt, List<Machine> old) {
+        Effect effect = Effect.NONE;
+        for (Machine node : old) {
+            if (addNode(attempt, node.region(), true) == Effect.DONE) {
+                effect = Effect.DONE;
+                var _ = removeNode(attempt, node);
+            }
+        }
+        return effect;
+    }
+
     private Effect addNode(Attempt attempt, String region, boolean votes) {
         Machine added = cluster.addMachine(region);
         added.enable();
         Admin.Reply reply = admin.run(
-                attempt.node(),
+                nodeOtherThan(added, attempt),
                 "add-node name=" + added + " region=" + region + " peer=" + added.peerAddress()
-                        + (votes ? " voter" : ""),
+                        + (votes
+                                        && groups().anyMatch(group ->
+                                                group.home().name().equals(region))
+                                ? " voter"
+                                : ""),
                 PATIENCE);
         if (reply.effect() == Effect.REFUSED) {
             added.disable();
@@ -210,12 +242,20 @@ final class TopologySteps {
         return reply.effect();
     }
 
+    /** A node refuses to remove itself. */
+    private Machine nodeOtherThan(Machine subject, Attempt attempt) {
+        return Stream.concat(Stream.of(attempt.node()), cluster.serving().stream())
+                .filter(node -> node.isServing() && !node.equals(subject))
+                .findFirst()
+                .orElse(attempt.node());
+    }
+
     private Effect removeNode(Attempt attempt, Machine node) {
         // The runbook keeps a node that may have lost writes.
         if (activities.hasHappened(Action.FAILOVER)) {
             return Effect.NONE;
         }
-        Admin.Reply reply = admin.run(attempt.node(), "remove-node name=" + node, PATIENCE);
+        Admin.Reply reply = admin.run(nodeOtherThan(node, attempt), "remove-node name=" + node, PATIENCE);
         if (reply.isDone()
                 && !activities.hasHappened(Action.FAILOVER)
                 && !activities.hasHappened(Action.RESTORE_CLUSTER)) {
@@ -253,7 +293,9 @@ final class TopologySteps {
     private Optional<Group> settledSpreadGroupOf(Attempt attempt) {
         return cluster.topology()
                 .filter(now -> !now.isChanging() && now.move().isEmpty())
-                .flatMap(now -> cluster.groupOf(attempt.database()).filter(group -> VoterSpread.isSpread(group, now)));
+                .flatMap(now -> Stream.concat(cluster.groupOf(attempt.database()).stream(), now.groups().stream())
+                        .filter(group -> VoterSpread.isSpread(group, now))
+                        .findFirst());
     }
 
     private Effect setVoters(Attempt attempt, Group group, Stream<Machine> voters) {
@@ -263,9 +305,11 @@ final class TopologySteps {
                         + voters.map(machine -> " voter=" + machine).collect(Collectors.joining()));
     }
 
-    /** Asks a group to do without a voter that runs, whatever the state of the others. */
+    /** Asks a group to do without a voter that runs, above all if another is down. */
     private Effect dropVoter(Attempt attempt) {
-        return cluster.groupOf(attempt.database())
+        return attempt.anyOf(groups().filter(group -> !group.voters().stream()
+                        .allMatch(voter -> cluster.machine(voter.name()).isServing())))
+                .or(() -> cluster.groupOf(attempt.database()))
                 .filter(group -> group.voters().size() > 1)
                 .flatMap(group -> {
                     List<Machine> voters = group.voters().stream()

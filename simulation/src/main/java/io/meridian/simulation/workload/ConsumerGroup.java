@@ -13,8 +13,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -27,6 +29,8 @@ final class ConsumerGroup {
     private final Database database;
     // By offset.
     private final Map<Long, String> consumed = new TreeMap<>();
+    // The commits without an answer, which may take effect after later ones.
+    private final Set<Long> uncertain = new HashSet<>();
     private long committed;
 
     ConsumerGroup(Cluster cluster, History history, Database database) {
@@ -74,11 +78,13 @@ final class ConsumerGroup {
             consumed.put(offset, value);
             next = offset + 1;
         }
-        if (next > committed
-                && send("/commit/readers/one", Map.of("topic", Database.TOPIC, "partition", 0, "offset", next))
-                                .outcome()
-                        == Outcome.OK) {
-            committed = next;
+        if (next > committed) {
+            switch (send("/commit/readers/one", Map.of("topic", Database.TOPIC, "partition", 0, "offset", next))
+                    .outcome()) {
+                case OK -> committed = next;
+                case UNKNOWN -> uncertain.add(next);
+                case FAIL -> {}
+            }
         }
     }
 
@@ -95,7 +101,11 @@ final class ConsumerGroup {
                 () -> send("/committed/readers/one", Map.of("topic", Database.TOPIC, "partition", 0));
         if (!cluster.scheduler()
                 .await(
-                        () -> offsets.get().json().path(0).path("offset").asLong() >= committed,
+                        () -> {
+                            long found =
+                                    offsets.get().json().path(0).path("offset").asLong();
+                            return found == committed || uncertain.contains(found);
+                        },
                         Duration.ofSeconds(30))) {
             throw Invariant.CONSUMER_GROUPS.violated(
                     database + " has acknowledged the commit of " + committed + ", but answers " + offsets.get());

@@ -21,14 +21,19 @@ final class Documents {
 
     /** Any eight printable characters are two floats. */
     private static final String WRITE = """
+            redis.call('INCR', 'document-writes')
             for i = ARGV[2], ARGV[3] do
               local e = string.char(48 + i, 48, 48 + i, 65, 48, 48, 48 + #ARGV[1] * i % 64, 65)
               redis.call('HSET', 'doc:' .. i, 'v', ARGV[1], 'n', i, 'e', e)
             end
             return 0""";
 
+    private static final String RENAME =
+            "redis.call('INCR', 'document-writes') return redis.pcall('RENAME', KEYS[1], KEYS[2])";
+
+    /** Includes the number of writes, because a document may come and go between two reads. */
     private static final String READ_ALL = """
-            local found = {}
+            local found = {redis.call('GET', 'document-writes') or ''}
             for i = 0, %d do
               local v = redis.call('HGET', 'doc:' .. i, 'v')
               found[#found + 1] = v and 'doc:' .. i .. v or nil
@@ -40,14 +45,14 @@ final class Documents {
 
     private Documents() {}
 
-    /** Makes one call. Every value is new, so a document never returns to an earlier state. */
+    /** Makes one call. */
     static void use(Session session, History history, SplittableRandom random) {
         int first = random.nextInt(KEYS);
         int last = random.nextBoolean() ? first : random.nextInt(first, KEYS);
         String key = "doc:" + first;
         switch (random.nextInt(24)) {
             case 0 -> session.call("FT.DROPINDEX", INDEX);
-            case 1 -> session.call("RENAME", key, "doc:" + random.nextInt(KEYS));
+            case 1 -> session.call("EVAL", RENAME, "2", key, "doc:" + random.nextInt(KEYS));
             case 2, 3 -> session.call("PEXPIRE", key, Integer.toString(random.nextInt(1, 2_000)));
             case 4, 5 -> session.call("DEL", key, "doc:" + last);
             case 6, 7, 8, 9, 10, 11, 12 ->
@@ -64,7 +69,7 @@ final class Documents {
 
     /** Searches between two reads of the keys; returns false if those differ, or if anything was refused. */
     private static boolean compare(Session session, String query) {
-        Optional<Set<Object>> before = read(session);
+        Optional<List<?>> before = read(session);
         if (before.isEmpty()) {
             return false;
         }
@@ -83,15 +88,16 @@ final class Documents {
         for (int i = 2; i < hits.size(); i += 2) {
             found.add(hits.get(i - 1).toString() + ((List<?>) hits.get(i)).getLast());
         }
-        if (!found.equals(before.get()) || !hits.getFirst().equals((long) found.size())) {
+        if (!found.equals(Set.copyOf(before.get().subList(1, before.get().size())))
+                || !hits.getFirst().equals((long) found.size())) {
             throw Invariant.INDEXES.violated(session + " has " + before.get() + ", but " + query + " returns " + hits);
         }
         return true;
     }
 
-    private static Optional<Set<Object>> read(Session session) {
+    private static Optional<List<?>> read(Session session) {
         return session.call("EVAL_RO", READ_ALL, "1", "doc:0") instanceof Answer.Value(List<?> values)
-                ? Optional.of(new HashSet<>(values))
+                ? Optional.of(values)
                 : Optional.empty();
     }
 }

@@ -52,14 +52,14 @@ record ExpiryRace(Cluster cluster, History history, Database database, Splittabl
                     var _ = writer.call("PEXPIRE", key, Integer.toString(TTL_MILLIS));
                 });
             }
-            Answer answer = one.call("GET", key);
+            Answer answer = one.get(key, random);
             for (int i = 0; i < READS_MAX && answer instanceof Answer.Value; i++) {
                 scheduler.sleep(1 + i / 4);
-                answer = one.call("GET", key);
+                answer = one.get(key, random);
             }
             for (Session next : List.of(other, one, other)) {
                 if (answer instanceof Answer.Nil && (next.equals(one) || handOver(one, other))) {
-                    answer = next.call("GET", key);
+                    answer = next.get(key, random);
                     if (answer instanceof Answer.Value
                             && breaks == history.breaksNanos().size()
                             && history.isUnbroken()) {

@@ -54,6 +54,7 @@ final class MixedClients {
     private final History history;
     private final ReplicaWatch replicas;
     private final Database database;
+    private final Pace pace;
     private final Optional<Edge> edge;
     private final Expiry.Tolerance tolerance;
     private final List<Epoch> epochs = new ArrayList<>();
@@ -61,7 +62,8 @@ final class MixedClients {
     /** @param breaks how many the history had when it began */
     private record Epoch(Workload workload, Recorder recorder, int breaks) {}
 
-    MixedClients(Cluster cluster, History history, ReplicaWatch replicas, Database database, Plan plan) {
+    MixedClients(Cluster cluster, History history, ReplicaWatch replicas, Database database, Plan plan, Pace pace) {
+        this.pace = pace;
         this.cluster = cluster;
         this.scheduler = cluster.scheduler();
         this.history = history;
@@ -93,7 +95,8 @@ final class MixedClients {
         while (!isStopped.getAsBoolean()) {
             int breaks = history.breaksNanos().size();
             Optional<String> token = breaks == 0 ? Optional.of("") : tokenOfSettledCluster();
-            if (token.isPresent() && breaks == history.breaksNanos().size()) {
+            // Of two failovers that exclude each other, either may still be undone.
+            if (token.isPresent() && breaks == history.breaksNanos().size() && history.failovers() <= 1) {
                 Workload workload = begin(token.get(), breaks);
                 var _ = scheduler.await(
                         () -> isStopped.getAsBoolean() || history.breaksNanos().size() > breaks, Duration.ofDays(1));
@@ -148,7 +151,7 @@ final class MixedClients {
         Recorder recorder = new Recorder(scheduler::nowNanos, 100_000);
         Duration pause = Duration.ofMillis(tuning.oneOf("pause of mixed clients", List.of(200, 100, 400)));
         Workload workload = new Workload(
-                new SimulatedConnector(cluster, database, edge, token),
+                new SimulatedConnector(cluster, database, edge, token, pace),
                 recorder,
                 new Workload.Settings(scheduler.random().nextLong(), 2, pause, REPLY_TIMEOUT, 1, 80, prefix, usages));
         epochs.add(new Epoch(workload, recorder, breaks));

@@ -64,26 +64,26 @@ final class Publisher {
         String value = history.nextValue();
         long callNanos = scheduler.nowNanos();
         Receiver.Answers answers =
-                random.nextBoolean() ? Receiver.Answers.AT_ONCE : ANSWERS.get(random.nextInt(ANSWERS.size()));
-        boolean isOrdered = answers == Receiver.Answers.AT_ONCE && random.nextInt(3) == 0;
+                random.nextBoolean() ? Receiver.Answers.SLOWLY : ANSWERS.get(random.nextInt(ANSWERS.size()));
+        boolean isOrdered = answers == Receiver.Answers.SLOWLY && random.nextInt(3) == 0;
         int delay = isOrdered ? 0 : random.nextInt(4);
-        List<String> headers = new ArrayList<>(List.of(
-                "Upstash-Retries: " + (answers.isDoomed() ? 1 : 100),
-                "Upstash-Retry-Delay: 1000",
-                "Upstash-Timeout: 2s"));
+        List<String> headers = new ArrayList<>(List.of("Upstash-Retry-Delay: 1000", "Upstash-Timeout: 2s"));
+
         if (delay > 0) {
             headers.add("Upstash-Delay: " + delay + "s");
         }
         String url = receiver.url(answers);
         // These must be refused, or never be sent.
         switch (random.nextInt(30)) {
-            case 0 -> url = receiver.forbiddenUrl();
-            case 1 -> headers.add("Upstash-Callback: " + receiver.forbiddenUrl());
+            case 0, 1 -> url = receiver.forbiddenUrl();
+            case 2 -> headers.add("Upstash-Callback: " + receiver.forbiddenUrl());
+            case 3 -> headers.add("Upstash-Failure-Callback: " + receiver.forbiddenUrl());
             default -> {}
         }
-        if (answers.isDoomed() || url.equals(receiver.forbiddenUrl())) {
+        if (answers.isDoomed() || !url.equals(receiver.url(answers))) {
             doomed.add(value);
         }
+        headers.add("Upstash-Retries: " + (doomed.contains(value) ? 1 : 100));
         dueNanos.put(value, callNanos + TimeUnit.SECONDS.toNanos(delay));
         Http.Response response =
                 send(node, (isOrdered ? "POST /v2/enqueue/ordered/" : "POST /v2/publish/") + url, value, headers);

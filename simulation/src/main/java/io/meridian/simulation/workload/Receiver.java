@@ -7,37 +7,43 @@ import io.meridian.simulation.client.HttpMessage;
 import io.meridian.simulation.cluster.Cluster;
 import io.meridian.simulation.cluster.Configuration;
 import io.meridian.simulation.cluster.Invariant;
+import io.meridian.simulation.cluster.Machine;
 import io.meridian.simulation.network.BlockingSocket;
 import io.meridian.simulation.network.Listener;
 import io.meridian.simulation.runtime.Scheduler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** The destination of all messages of the queue, and a port beside it to which none may go. */
+/** The destination of all messages of the queue, and the addresses on the simulated network to which none may go. */
 final class Receiver {
     private static final int FORBIDDEN_PORT = Configuration.RECEIVER_PORT + 1;
 
     /** How it answers the attempts of a message. */
     enum Answers {
         AT_ONCE,
+        /** So that faults meet attempts in flight. */
+        SLOWLY,
         AFTER_AN_ERROR,
         AFTER_A_TIMEOUT,
         /** With errors. */
         NEVER,
-        /** With a redirect to the forbidden port. */
+        /** With an error that forbids a retry. */
+        WITH_A_VETO,
+        /** With a redirect to a forbidden address. */
         ELSEWHERE;
 
         boolean isDoomed() {
-            return this == NEVER || this == ELSEWHERE;
+            return this == NEVER || this == WITH_A_VETO || this == ELSEWHERE;
         }
     }
 
@@ -56,31 +62,44 @@ final class Receiver {
     }
 
     String url(Answers answers) {
-        return urlOf(Configuration.RECEIVER_PORT) + answers;
+        return "http://" + cluster.harnessHost().address().getHostAddress() + ":" + Configuration.RECEIVER_PORT + "/"
+                + answers;
+    }
+
+    /** Another port of the receiver, its port on a node or on the sender itself, and a node's own port. */
+    private List<InetSocketAddress> forbidden() {
+        Machine node = cluster.machines().getFirst();
+        return List.of(
+                new InetSocketAddress(cluster.harnessHost().address(), FORBIDDEN_PORT),
+                node.address(Configuration.RECEIVER_PORT),
+                new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), Configuration.RECEIVER_PORT),
+                node.address(Machine.ADMIN_PORT));
     }
 
     String forbiddenUrl() {
-        return urlOf(FORBIDDEN_PORT);
-    }
-
-    private String urlOf(int port) {
-        return "http://" + cluster.harnessHost().address().getHostAddress() + ":" + port + "/";
+        InetSocketAddress address =
+                forbidden().get(scheduler.random().nextInt(forbidden().size()));
+        String host = address.getAddress().getHostAddress();
+        return "http://" + (scheduler.random().nextInt(4) == 0 ? "[::ffff:" + host + "]" : host) + ":"
+                + address.getPort() + "/";
     }
 
     void start() {
-        listen(Configuration.RECEIVER_PORT, this::serve);
-        listen(FORBIDDEN_PORT, _ -> {
-            throw Invariant.DELIVERIES.violated("a node connects to " + forbiddenUrl());
+        cluster.network().onConnect(address -> {
+            if (!scheduler.currentProcess().equals(scheduler.harness())
+                    && forbidden().contains(address)
+                    && (address.getPort() != Machine.ADMIN_PORT
+                            || cluster.isMember(cluster.machines().getFirst()))) {
+                scheduler.fail(
+                        Invariant.DELIVERIES.violated(scheduler.currentProcess().name() + " connects to " + address));
+            }
         });
-    }
-
-    private void listen(int port, Consumer<BlockingSocket> server) {
         scheduler.spawn(scheduler.harness(), "receiver", () -> {
             try {
-                Listener listener = cluster.network().listen(port);
+                Listener listener = cluster.network().listen(Configuration.RECEIVER_PORT);
                 while (listener.isOpen()) {
                     BlockingSocket socket = new BlockingSocket(scheduler, listener.accept(), Duration.ofHours(1));
-                    scheduler.spawn(scheduler.harness(), "delivery", () -> server.accept(socket));
+                    scheduler.spawn(scheduler.harness(), "delivery", () -> serve(socket));
                 }
             } catch (BindException impossible) {
                 throw new UncheckedIOException(impossible);
@@ -98,9 +117,14 @@ final class Receiver {
                         == null;
                 String status = switch (Answers.valueOf(message.firstLine().split("[ /]+", -1)[1])) {
                     case AT_ONCE -> "200 OK";
+                    case SLOWLY -> {
+                        scheduler.sleep(scheduler.random().nextInt(1_200));
+                        yield "200 OK";
+                    }
                     case AFTER_AN_ERROR -> isFirst ? "500 Error" : "200 OK";
                     case AFTER_A_TIMEOUT -> isFirst ? "" : "200 OK";
                     case NEVER -> "500 Error";
+                    case WITH_A_VETO -> "489 Error\r\nUpstash-NonRetryable-Error: true";
                     case ELSEWHERE -> "307 Moved\r\nLocation: " + forbiddenUrl();
                 };
                 if (status.startsWith("200")) {

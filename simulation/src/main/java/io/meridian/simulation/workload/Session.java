@@ -25,10 +25,13 @@ import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -305,6 +308,51 @@ final class Session implements AutoCloseable {
         }
     }
 
+    /** Gets a string by itself, in a script or in a transaction. */
+    Answer get(String key, SplittableRandom random) {
+        return switch (random.nextInt(3)) {
+            case 0 -> call("GET", key);
+            case 1 -> call("EVAL_RO", "return redis.call('GET', KEYS[1])", "1", key);
+            default -> {
+                if (call("MULTI") instanceof Answer.Value
+                        && call("GET", key) instanceof Answer.Value
+                        && call("EXEC") instanceof Answer.Value(List<?> replies)) {
+                    last = replies.getFirst() instanceof Answer other ? other : new Answer.Value(replies.getFirst());
+                }
+                yield last;
+            }
+        };
+    }
+
+    /** Appends several values without waiting for their replies, so that they are in flight in different batches. */
+    void appendInPipeline(String key, SplittableRandom random) {
+        if (!(client instanceof RespClient connection)) {
+            return;
+        }
+        record Sent(String value, long nanos, Recorder.Pending pending) {}
+        List<Sent> all = new ArrayList<>();
+        long gapNanos = TimeUnit.MILLISECONDS.toNanos(List.of(1, 5, 40).get(random.nextInt(3)));
+        for (int left = random.nextInt(2, 7); left > 0; left--) {
+            String value = history.nextValue();
+            all.add(new Sent(value, scheduler.nowNanos(), begin(new Call.Append(value), key, Level.LINEARIZABLE)));
+            connection.send("RPUSH", key, value);
+            scheduler.delay(random.nextLong(gapNanos));
+        }
+        long previous = 0;
+        for (Sent sent : all) {
+            last = last instanceof Answer.Lost ? last : connection.receive();
+            record(Clients.KEYS, key, sent.value(), sent.nanos());
+            var _ = complete(sent.pending(), length -> new Result.Count((Long) length));
+            if (last instanceof Answer.Value(Long length)) {
+                if (length <= previous && history.cutNanos(database) == Long.MAX_VALUE) {
+                    throw Invariant.CONSISTENCY.violated(
+                            this + " applies " + sent.value() + " before an earlier write of its pipeline");
+                }
+                previous = length;
+            }
+        }
+    }
+
     /** Reads a list without recording that; empty after an error. */
     List<String> peek(String key) {
         return call("LRANGE", key, "0", "-1") instanceof Answer.Value(List<?> values)
@@ -314,11 +362,54 @@ final class Session implements AutoCloseable {
 
     Operation read(String key) {
         Recorder.Pending pending = begin(new Call.ReadList(), key, level);
-        var _ = call("LRANGE", key, "0", "-1");
-        return complete(
-                pending,
-                values -> new Result.Elements(
-                        ((List<?>) values).stream().map(String::valueOf).toList()));
+        boolean isRevoked = history.isRevoked(login, scheduler.nowNanos());
+        if (call("LRANGE", key, "0", "-1") instanceof Answer.Value
+                && isRevoked
+                && level == Level.LINEARIZABLE
+                && !history.hasFailover()) {
+            throw Invariant.REVOCATIONS.violated(this + " answers a linearizable read of the revoked login " + login);
+        }
+        return complete(pending, Session::elementsOf);
+    }
+
+    /** Reads lists in one transaction, which must show each other transaction as a whole. */
+    void readAll(List<String> keys) {
+        isReady = false;
+        var _ = call("MULTI");
+        for (int i = 0; i < keys.size() && isHealthy(); i++) {
+            var _ = call("LRANGE", keys.get(i), "0", "-1");
+        }
+        if (!isHealthy()) {
+            return;
+        }
+        List<Recorder.Pending> pending =
+                keys.stream().map(key -> begin(new Call.ReadList(), key, level)).toList();
+        if (call("EXEC") instanceof Answer.Value(List<?> replies)) {
+            replies.stream()
+                    .filter(Answer.Refused.class::isInstance)
+                    .findFirst()
+                    .ifPresent(error -> last = (Answer) error);
+        }
+        isReady = isHealthy();
+        Set<String> seen = new HashSet<>();
+        for (int i = 0; i < keys.size(); i++) {
+            int position = i;
+            if (complete(pending.get(i), lists -> elementsOf(((List<?>) lists).get(position)))
+                            .result()
+                    instanceof Result.Elements(List<String> values)) {
+                seen.addAll(values);
+            }
+        }
+        for (List<String> together : history.transactions()) {
+            if (!Collections.disjoint(together, seen) && !seen.containsAll(together)) {
+                throw Invariant.CONSISTENCY.violated(this + " reads a part of the transaction " + together);
+            }
+        }
+    }
+
+    private static Result elementsOf(Object list) {
+        return new Result.Elements(
+                ((List<?>) list).stream().map(String::valueOf).toList());
     }
 
     private Recorder.Pending begin(Call call, String key, Level at) {

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisException;
@@ -34,7 +35,14 @@ import redis.clients.jedis.exceptions.JedisException;
  *
  * @param token the session token with which each connection begins; empty for none
  */
-record SimulatedConnector(Cluster cluster, Database database, Optional<Edge> edge, String token) implements Connector {
+record SimulatedConnector(Cluster cluster, Database database, Optional<Edge> edge, String token, Pace pace)
+        implements Connector {
+    @Override
+    public boolean awaitStop(CountDownLatch stop, long pauseMillis) {
+        pace.pause(pauseMillis);
+        return stop.getCount() == 0;
+    }
+
     @Override
     public Map<String, List<String>> regions() {
         return cluster.machines().stream()

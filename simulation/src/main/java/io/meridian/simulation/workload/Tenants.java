@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /** An owner who creates short-lived databases at any node, writes to each, and deletes most of them. */
-final class Tenants {
+public final class Tenants {
     private static final int DATABASES_MAX = 7;
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -29,7 +29,7 @@ final class Tenants {
     private int created;
 
     /** @param databases gets the new ones, so that all checks cover them */
-    Tenants(Cluster cluster, History history, Owner owner, List<Database> databases, SplittableRandom random) {
+    public Tenants(Cluster cluster, History history, Owner owner, List<Database> databases, SplittableRandom random) {
         this.cluster = cluster;
         this.history = history;
         this.owner = owner;
@@ -42,7 +42,15 @@ final class Tenants {
         if (created == DATABASES_MAX) {
             return;
         }
-        Database database = Database.labelled("tenant" + ++created);
+        use(Database.labelled("tenant" + ++created), random.nextInt(5) != 0);
+    }
+
+    /** Does that once, and keeps the database. */
+    public void createAndUse() {
+        use(Database.labelled("latecomer"), false);
+    }
+
+    private void use(Database database, boolean deletes) {
         databases.add(database);
         List<String> others = new ArrayList<>(cluster.regions());
         String home = others.remove(random.nextInt(others.size()));
@@ -57,7 +65,7 @@ final class Tenants {
                 throw Invariant.REVOCATIONS.violated(session + " is new, and has " + keys + " keys");
             }
             appendIfHealthy(session);
-            if (database.exists() && random.nextInt(5) != 0) {
+            if (database.exists() && deletes) {
                 var _ = owner.delete(cluster.anyServing(), database);
                 appendIfHealthy(session);
             }

@@ -28,7 +28,7 @@ final class Types {
                     "keys",
                     "r('SET', k..v, v:rep(1 + n % 5 * 40))"
                             + " if ARGV[2] == '1' and n % 2 == 0 then r('EXPIRE', k..v, 90000) end",
-                    "r('GET', k..v) == v:rep(1 + n % 5 * 40) and (ARGV[2] == '0' or (r('TTL', k..v) > 80000) == (n % 2 == 0))",
+                    "r('GET', k..v) == v:rep(1 + n % 5 * 40) and (ARGV[2] == '0' or (math.abs(r('TTL', k..v) - 90000) < 8000) == (n % 2 == 0))",
                     "true"),
             new Type(
                     "string",

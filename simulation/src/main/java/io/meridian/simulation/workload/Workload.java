@@ -37,8 +37,7 @@ public final class Workload {
 
     private static final int CALLS_PER_SESSION_MAX = 30;
     private static final int ATTEMPTS_MAX = 4;
-    private static final int BURSTS = 2;
-    private static final int CALLS_PER_BURST = 8;
+    private static final int BURST_INTERVAL_MILLIS_MAX = 6_000;
     private static final int CHECKS_MAX = 20;
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(15);
 
@@ -47,6 +46,8 @@ public final class Workload {
     private final Scheduler scheduler;
     private final History history;
     private final Owner owner;
+    private final Signals signals;
+    private final Pace pace;
     private final Receiver receiver;
     private final SplittableRandom random;
     private final Map<Database, Publisher> publishers = new LinkedHashMap<>();
@@ -56,18 +57,20 @@ public final class Workload {
     private boolean isStopped;
     private int running;
 
-    public Workload(Plan plan, Cluster cluster, History history, Owner owner) {
+    public Workload(Plan plan, Cluster cluster, History history, Owner owner, Signals signals) {
         this.plan = plan;
         this.cluster = cluster;
         this.scheduler = cluster.scheduler();
         this.history = history;
         this.owner = owner;
+        this.signals = signals;
+        this.pace = new Pace(scheduler, signals, plan.tuning().oneOf("calls per burst", List.of(0, 4, 8, 8, 14)));
         this.receiver = new Receiver(cluster);
         this.random = scheduler.random().split();
     }
 
     /** With a drawn tuning, only the database that most steps concern gets all clients, which saves real time. */
-    public void start(List<Database> databases, ReplicaWatch replicas, Signals signals) {
+    public void start(List<Database> databases, ReplicaWatch replicas) {
         receiver.start();
         Database focus = databases.get(plan.focus());
         for (Database database : databases) {
@@ -77,11 +80,13 @@ public final class Workload {
                 repeat(database, Clients.KEYS, () -> runSession(database, anyLevel(), this::useKey));
             }
         }
-        for (int i = 0; i < (plan.tuning().isStandard() ? 0 : BURSTS); i++) {
-            spawn(() -> burstAtTransitions(focus, signals));
-        }
+        spawn(() -> {
+            while (!scheduler.await(() -> isStopped, Duration.ofMillis(random.nextInt(BURST_INTERVAL_MILLIS_MAX)))) {
+                signals.beginBurst();
+            }
+        });
         if (plan.clients().contains(Clients.MIXED)) {
-            mixed.add(new MixedClients(cluster, history, replicas, focus, plan));
+            mixed.add(new MixedClients(cluster, history, replicas, focus, plan, pace));
             spawn(() -> mixed.getFirst().run(() -> isStopped));
         }
         if (plan.clients().contains(Clients.TENANTS)) {
@@ -103,10 +108,12 @@ public final class Workload {
             case KEYS -> {
                 repeat.accept(() -> runSession(database, Level.LINEARIZABLE, this::useKey));
                 repeatSessions.accept(this::useKey);
+                repeatSessions.accept(this::useKey);
                 repeat.accept(() -> appendWithRetries(database));
             }
             case TOPICS -> repeatSessions.accept(this::produce);
             case SEARCH -> {
+                repeatSessions.accept(session -> Documents.use(session, history, random));
                 repeatSessions.accept(session -> Documents.use(session, history, random));
                 checksAtEachNode
                         .computeIfAbsent(database, _ -> new ArrayList<>())
@@ -139,23 +146,6 @@ public final class Workload {
                         consumers.computeIfAbsent(database, _ -> new ConsumerGroup(cluster, history, database))
                                 ::consumeAndCommit);
             case MIXED, EDGE, TENANTS, ANONYMOUS -> {}
-        }
-    }
-
-    /** The windows between the steps of a protocol are too short for clients that call at random times. */
-    private void burstAtTransitions(Database database, Signals signals) {
-        while (!isStopped) {
-            if (signals.awaitTransition(Duration.ofMillis(500)) && isUsed(database)) {
-                try (Session session =
-                        new Session(cluster, history, database, cluster.anyServing(), anyLevel(), TIMEOUT)) {
-                    for (int i = 0; i < CALLS_PER_BURST && session.isUsable(); i++) {
-                        useKey(session);
-                        scheduler.sleep(random.nextInt(10));
-                    }
-                } catch (ConnectException _) {
-                    // The node is down, and the next burst tries another.
-                }
-            }
         }
     }
 
@@ -251,7 +241,7 @@ public final class Workload {
                 if (isUsed(database)) {
                     work.run();
                 }
-                scheduler.sleep((long) slowness * random.nextInt(100, 500));
+                pace.pause((long) slowness * random.nextInt(100, 500));
             }
         });
     }
@@ -274,7 +264,7 @@ public final class Workload {
                     left--) {
                 call.accept(session);
                 // Half of the calls follow at once, while the work of the last one is still under way.
-                scheduler.sleep(random.nextBoolean() ? random.nextInt(3) : random.nextInt(400));
+                pace.pause(random.nextBoolean() ? random.nextInt(3) : random.nextInt(400));
             }
             if (!isGuest && session.lastError().startsWith("WRONGPASS")) {
                 var _ = owner.refresh();
@@ -290,14 +280,13 @@ public final class Workload {
             session.appendAndFail(key);
             return;
         }
-        switch (random.nextInt(8)) {
-            case 0, 1 -> {
+        switch (random.nextInt(10)) {
+            case 0, 1, 2 -> {
                 var _ = session.read(key);
             }
-            case 2 ->
-                session.appendToAll(Database.KEYS.stream()
-                        .filter(name -> !name.startsWith(Database.PREFIX))
-                        .toList());
+            case 3 -> session.appendToAll(Database.MAIN_KEYS);
+            case 4 -> session.readAll(Database.MAIN_KEYS);
+            case 5 -> session.appendInPipeline(key, random);
             default -> {
                 session.append(key, random.nextInt(5) == 0);
                 maybeConfirm(session);
