@@ -119,14 +119,16 @@ public final class People {
         return response;
     }
 
-    /** Tries one of the revocations, while a new person signs in at the same node. */
+    /** Tries one of the revocations, while a new person signs in twice at once. */
     public Http.Response revoke(Machine node, int choice) {
-        cluster.scheduler().spawn(cluster.scheduler().harness(), "sign-in", () -> {
-            Http.Response response = signIn(node, "cy");
-            if (response.status() == 200 && response.json().has("token")) {
-                late.add(response.json().path("token").asText());
-            }
-        });
+        for (Machine at : List.of(node, cluster.anyServing())) {
+            cluster.scheduler().spawn(cluster.scheduler().harness(), "sign-in", () -> {
+                Http.Response response = signIn(at, "cy");
+                if (response.status() == 200 && response.json().has("token")) {
+                    late.add(response.json().path("token").asText());
+                }
+            });
+        }
         Revocation revocation = revocations.get(Math.floorMod(choice, revocations.size()));
         int restores = history.clusterRestores();
         revocation.ended().forEach(untouched::remove);

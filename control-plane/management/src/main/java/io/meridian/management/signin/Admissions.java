@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.management.signin;
 
+import com.google.protobuf.ByteString;
 import io.meridian.control.records.RecordBatch;
 import io.meridian.management.account.Directory;
 import io.meridian.management.api.ApiCall;
@@ -32,6 +33,8 @@ import org.slf4j.LoggerFactory;
 final class Admissions {
     private static final Logger LOG = LoggerFactory.getLogger(Admissions.class);
 
+    private static final int SIGN_UP_KEYS = 64;
+
     private final SignInConfig config;
     private final Directory directory;
 
@@ -45,7 +48,7 @@ final class Admissions {
      * what a person no longer has a right to.
      */
     Optional<AccountRecord> admit(ApiCall anonymous, RecordBatch batch, Identity person) {
-        String name = nameOf(person);
+        String name = nameOf(batch, person);
         Optional<AccountRecord> known = StoredAccounts.read(batch, name);
         if (known.filter(account -> account.getDisabled() || !isOf(account, person))
                 .isPresent()) {
@@ -72,6 +75,9 @@ final class Admissions {
                 .setOperatorRole(operatorRoleOf(groups))
                 .build();
         StoredAccounts.write(batch, account);
+        if (known.isEmpty()) {
+            batch.put(signUpKeyOf(person), ByteString.copyFromUtf8(name));
+        }
         if (known.map(AccountRecord::getOperatorRole)
                 .filter(role -> !role.isEmpty() && !role.equals(account.getOperatorRole()))
                 .isPresent()) {
@@ -89,15 +95,29 @@ final class Admissions {
         return Optional.of(account);
     }
 
-    private String nameOf(Identity person) {
+    private String nameOf(RecordBatch batch, Identity person) {
+        return findNameOf(person)
+                .or(() -> {
+                    // The batch does not cover the search, so it must conflict with another sign-up of this person.
+                    var _ = batch.get(signUpKeyOf(person));
+                    return findNameOf(person);
+                })
+                .orElseGet(() -> StoredAccounts.nameFor(person.email(), person.issuer() + " " + person.subject()));
+    }
+
+    private Optional<String> findNameOf(Identity person) {
         return directory
                 .accounts()
                 .stored()
                 .all()
                 .filter(account -> isOf(account, person))
                 .map(AccountRecord::getName)
-                .findFirst()
-                .orElseGet(() -> StoredAccounts.nameFor(person.email(), person.issuer() + " " + person.subject()));
+                .findFirst();
+    }
+
+    /** A record that each sign-up of this person changes. People share these, so that none needs to be deleted. */
+    private static String signUpKeyOf(Identity person) {
+        return "sign-up/" + Math.floorMod(person.subject().hashCode(), SIGN_UP_KEYS);
     }
 
     private static boolean isOf(AccountRecord account, Identity person) {
