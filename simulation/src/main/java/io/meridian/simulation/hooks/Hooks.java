@@ -223,6 +223,11 @@ public final class Hooks {
         return HEAP_BYTES;
     }
 
+    /** Otherwise a node would take what earlier scenarios have left in the real heap for its own. */
+    public static long collectionCount(Object collector) {
+        return 0;
+    }
+
     /** JRaft derives ids from the process id in this name. */
     public static String processName(Object runtime) {
         return "1@localhost";

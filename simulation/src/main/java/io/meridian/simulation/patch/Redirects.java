@@ -46,6 +46,9 @@ final class Redirects implements CodeTransform {
             Map.entry("io/meridian/engine/Threshold.get()I", "threshold(Ljava/lang/Object;)I"),
             Map.entry("java/lang/Runtime.maxMemory()J", "maxMemory(Ljava/lang/Runtime;)J"),
             Map.entry(
+                    "com/sun/management/GarbageCollectorMXBean.getCollectionCount()J",
+                    "collectionCount(Ljava/lang/Object;)J"),
+            Map.entry(
                     "java/lang/Runtime.addShutdownHook(Ljava/lang/Thread;)V",
                     "addShutdownHook(Ljava/lang/Runtime;Ljava/lang/Thread;)V"),
             Map.entry(
