@@ -94,7 +94,7 @@ final class AimedPlans {
         return draft.plan(draft.anyNodes(), List.of());
     }
 
-    /** A failover, operations in the region that it loses, one once the survivors have taken over, and one before the replay. */
+    /** A failover, operations in the region that it loses, one in the new epoch, and one before the replay. */
     static Plan splitBrain(Draft draft) {
         List<Action> all =
                 Stream.generate(() -> draft.oneOf(DIVERGING)).limit(4).toList();
