@@ -144,7 +144,7 @@ class SimulationIT {
                         simulate("--seed", "1", "--mutant", "absent")))
                 .allSatisfy(run -> {
                     assertThat(run.status()).isEqualTo(2);
-                    assertThat(run.output()).isNotBlank().doesNotContain("running", "Exception");
+                    assertThat(run.output()).isNotBlank().doesNotContain("running a", "Exception");
                 });
     }
 

@@ -57,6 +57,7 @@ public final class Scheduler {
     private @Nullable PrintWriter trace;
     private BiPredicate<String, String> isSlow = (_, _) -> false;
     private int sitesPerPreempting;
+    private long siteSeed;
     private int threadsCreated;
     private long nowNanos;
     private long hash;
@@ -244,6 +245,7 @@ public final class Scheduler {
     /** Makes one in this many of the product's preemption points take effect; none for 0. */
     public void usePreemptionPoints(int sites) {
         sitesPerPreempting = sites;
+        siteSeed = sites == 0 ? 0 : random.nextLong();
     }
 
     /** Sometimes stops a node's thread between two critical sections, or after it has woken another. */
@@ -255,13 +257,13 @@ public final class Scheduler {
                 || currentProcess().equals(harness)) {
             return;
         }
-        if (siteDueNanos[slot] == 0 && random.nextInt(sitesPerPreempting) != 0) {
-            siteDueNanos[slot] = Long.MAX_VALUE;
+        if (siteDueNanos[slot] == 0) {
+            // A site's first use has no effect, and draws nothing, because some code runs only once in a JVM.
+            boolean isUsed = new SplittableRandom(siteSeed + site).nextInt(sitesPerPreempting) == 0;
+            siteDueNanos[slot] = isUsed ? nowNanos + 1 : Long.MAX_VALUE;
         } else if (random.nextBoolean()) {
             siteDueNanos[slot] = nowNanos + random.nextLong(SITE_REST_NANOS_MAX);
             delay(random.nextLong(LAG_NANOS_MAX >> random.nextInt(6)));
-        } else {
-            siteDueNanos[slot] = nowNanos;
         }
     }
 
