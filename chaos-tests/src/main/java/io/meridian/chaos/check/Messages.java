@@ -145,6 +145,7 @@ public final class Messages {
                                     "a message was skipped, but later ones arrived",
                                     subscribed,
                                     missed,
+                                    published.getOrDefault(messageOf(received.getLast()), missed),
                                     received.getLast())));
         }
 

@@ -2,6 +2,7 @@
 package io.meridian.router.pubsub;
 
 import io.meridian.engine.entry.GroupView;
+import io.meridian.engine.entry.Replica;
 import io.meridian.engine.notify.Effects.Effect;
 import io.meridian.engine.notify.Effects.Message;
 import io.meridian.engine.placement.KeyOwnership;
@@ -196,17 +197,28 @@ public final class MessageGate {
         waiting.awaited.add(fence);
         waits.add(() -> {
             var _ = source.whenApplied(
-                    index, timeoutMillis, isApplied -> fenceWaitEnded(database, waiting, fence, isApplied));
+                    index,
+                    timeoutMillis,
+                    isApplied -> fenceWaitEnded(
+                            database, waiting, fence, isApplied && (index == 0 || hasDelivered(source, fence))));
         });
     }
 
+    /**
+     * Whether a view that has reached a fence's index has delivered the messages before it. A replica withholds them
+     * until it has caught up, and one that has missed a failover has other entries at those indexes.
+     */
+    private static boolean hasDelivered(GroupView source, Layout.Fence fence) {
+        return !(source instanceof Replica own) || (own.isServing() && own.epoch() >= fence.epoch());
+    }
+
     /** Handles the end of the wait for one fence. */
-    private synchronized void fenceWaitEnded(int database, Held waiting, Layout.Fence fence, boolean isApplied) {
+    private synchronized void fenceWaitEnded(int database, Held waiting, Layout.Fence fence, boolean isDelivered) {
         List<Held> all = held.get(database);
         if (all == null || !all.contains(waiting)) {
             return;
         }
-        if (!isApplied) {
+        if (!isDelivered) {
             drop(database);
             return;
         }

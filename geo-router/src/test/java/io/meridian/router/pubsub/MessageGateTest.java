@@ -112,6 +112,30 @@ final class MessageGateTest {
     }
 
     @Test
+    void gapIsReportedIfTheReplicaPassesTheFenceBeforeItHasCaughtUp() throws InterruptedException {
+        old.serve(false);
+        gate.accept("eu/0", List.of(message(0, "new")), ownerships);
+
+        old.applyOne();
+
+        assertThat(missed.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(delivered).isEmpty();
+    }
+
+    @Test
+    void gapIsReportedIfTheFencesIndexIsThatOfALostEntry() throws InterruptedException {
+        Layout afterFailover =
+                layout.with(new Layout.Fence("us/0", EngineReplica.INCARNATION, old.appliedIndex() + 1, 7));
+        KeyOwnership moved = new KeyOwnership("eu/0", afterFailover, afterFailover, KeyOwnership.Stage.SETTLED, 1, 0);
+        gate.accept("eu/0", List.of(message(0, "new")), Map.of(0, moved));
+
+        old.applyOne();
+
+        assertThat(missed.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(delivered).isEmpty();
+    }
+
+    @Test
     void oldMessagesAreDroppedOnceLaterOnesHaveOvertakenThem() throws Exception {
         gate.accept("eu/0", List.of(message(0, "dropped")), ownerships);
         applier.submit(() -> old.timeOutWaits(60_000)).get();
