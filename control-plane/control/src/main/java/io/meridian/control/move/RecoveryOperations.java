@@ -85,7 +85,8 @@ public record RecoveryOperations(Catalog catalog, Store store, Router router, Mo
             return Outcome.refused(
                     "keys of database " + database.name() + " are moving: wait for that, or see 'admin cancel-move'");
         }
-        Layout known = router.layouts().now(database.id());
+        // The router ignores a layout that names a missing group, although its other groups have keys.
+        Layout known = router.layouts().newestKnown(database, moves.topology());
         InternalProposer proposer = router.newProposer();
         List<String> lines = resumeContested(database, known, proposer, isDryRun);
         if (lines.isEmpty()) {
