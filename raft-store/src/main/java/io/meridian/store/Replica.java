@@ -218,7 +218,8 @@ public final class Replica implements LocalReplica, io.meridian.engine.entry.Rep
                 applier,
                 batcher,
                 segments.repair(),
-                sleep.cold().writes()::blocksNewReplicas);
+                sleep.cold().writes()::blocksNewReplicas,
+                visibility::isNeededByQuorum);
         this.gate =
                 new SleepGate(context, sleep, new ExpiryWaits(context, state, clock, sleep), batcher, members::refusal);
         this.sleeperExpiry = new SleeperExpiry(state, clock, batcher, sleep, gate, context.disk());

@@ -25,6 +25,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +51,7 @@ public final class MemberChanges {
     private final ReplicaFolder folder;
     private final BooleanSupplier isLeading;
     private final BooleanSupplier hasDamagedValues;
+    private final Predicate<String> isNeededByQuorum;
     private final IntSupplier featureLevel;
     private final Predicate<String> transferLeadership;
     private final Runnable proposeNoop;
@@ -74,6 +76,7 @@ public final class MemberChanges {
             ReplicaFolder folder,
             BooleanSupplier isLeading,
             BooleanSupplier hasDamagedValues,
+            Predicate<String> isNeededByQuorum,
             IntSupplier featureLevel,
             Predicate<String> transferLeadership,
             Runnable proposeNoop,
@@ -89,6 +92,7 @@ public final class MemberChanges {
         this.folder = folder;
         this.isLeading = isLeading;
         this.hasDamagedValues = hasDamagedValues;
+        this.isNeededByQuorum = isNeededByQuorum;
         this.featureLevel = featureLevel;
         this.transferLeadership = transferLeadership;
         this.nodeClock = nodeClock;
@@ -173,6 +177,13 @@ public final class MemberChanges {
     }
 
     private MemberStep next() {
+        Optional<String> needed = Stream.concat(configuration.voters().stream(), configuration.learners().stream())
+                .map(PeerId::getIp)
+                .filter(node -> !configuration.desired().includes(node) && isNeededByQuorum.test(node))
+                .findFirst();
+        if (needed.isPresent()) {
+            return new MemberStep.Wait("waiting until the quorum of its region goes on without node " + needed.get());
+        }
         Map<String, PeerId> request = new HashMap<>();
         requesters.keySet().forEach(node -> requesterOn(node).ifPresent(replica -> request.put(node, replica)));
         try {

@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -74,7 +75,8 @@ public final class Members {
             Applier applier,
             Batcher batcher,
             ReplicaRepair repair,
-            BooleanSupplier hasDamagedValues) {
+            BooleanSupplier hasDamagedValues,
+            Predicate<String> isNeededByQuorum) {
         this.repair = repair;
         this.freshness = freshness;
         this.identity = context.channels().clusterIdentity();
@@ -108,6 +110,7 @@ public final class Members {
                 folder,
                 replica::isLeader,
                 hasDamagedValues,
+                isNeededByQuorum,
                 replica::featureLevel,
                 node -> replica.transferLeadership(Optional.of(node), timeout),
                 () -> batcher.add(ActiveExpiry.EXPIRE, null),

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps each {@link RegionQuorum} in line with the region's healthy replicas, while this replica leads. A region that
- * has a majority of the voters needs none. Store timer thread only, except for {@link #onHealthy}.
+ * has a majority of the voters needs none. Store timer thread only, except for {@link #onHealthy} and {@link #needsForClosing}.
  *
  * <p>Safety does not depend on the timeouts here, only on closing a quorum before it is replaced. While a quorum is
  * closing, its region's reads ask the leader.
@@ -122,12 +122,15 @@ final class RegionQuorumKeeper {
             return;
         }
         long sinceNanos = differingSinceNanos.computeIfAbsent(region, _ -> nowNanos);
-        if (!healthy.equals(asMembers(region, replicas)) && nowNanos - sinceNanos < PATIENCE_TIMEOUTS * timeoutNanos) {
+        boolean isMemberLeaving = quorum != null && !replicas.containsAll(quorum.members());
+        if (!isMemberLeaving
+                && !healthy.equals(asMembers(region, replicas))
+                && nowNanos - sinceNanos < PATIENCE_TIMEOUTS * timeoutNanos) {
             return;
         }
         if (quorum == null) {
             propose(new Section.QuorumChange(region, 0, healthy, false));
-        } else if (canClose(quorum)) {
+        } else if (canClose(quorum, rounds.presentMembers(quorum))) {
             propose(new Section.QuorumChange(region, quorum.version(), quorum.members(), true));
         }
     }
@@ -143,12 +146,24 @@ final class RegionQuorumKeeper {
     }
 
     /** A region that is cut off keeps its quorum, with which it still serves reads. */
-    private boolean canClose(RegionQuorum quorum) {
-        List<String> present = rounds.presentMembers(quorum);
+    private boolean canClose(RegionQuorum quorum, List<String> present) {
         long answering = present.stream()
                 .filter(node -> isHealthy(node) || parts.context().transport().isConnected(node))
                 .count();
         return answering >= Math.min(quorum.writeCount(), present.size());
+    }
+
+    /** Whether a quorum can be closed now, but not once this node has left. Its region could then confirm no write. */
+    boolean needsForClosing(String node) {
+        return parts.state().regionQuorums().values().stream().anyMatch(quorum -> {
+            List<String> present = rounds.presentMembers(quorum);
+            return canClose(quorum, present)
+                    && !canClose(
+                            quorum,
+                            present.stream()
+                                    .filter(other -> !other.equals(node))
+                                    .toList());
+        });
     }
 
     /** Any thread. */

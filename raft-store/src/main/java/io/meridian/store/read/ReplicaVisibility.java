@@ -76,6 +76,11 @@ public final class ReplicaVisibility implements Visibility, IndexCalls.Handler {
         keeper.onHealthy(node);
     }
 
+    /** Whether a node must stay in the group until its region's quorum has been replaced. */
+    public boolean isNeededByQuorum(String node) {
+        return keeper.needsForClosing(node);
+    }
+
     /** The members of a region's quorum; empty if it has none, or while that is closing. */
     public List<String> members(String region) {
         RegionQuorum quorum = parts.state().regionQuorums().get(region);
