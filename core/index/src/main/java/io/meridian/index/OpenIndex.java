@@ -46,7 +46,7 @@ final class OpenIndex {
     private static final Logger LOG = LoggerFactory.getLogger(OpenIndex.class);
 
     /** After this time an index lets the others have a turn. */
-    private static final long TURN_NANOS = 200_000_000;
+    private static final Threshold TURN_NANOS = new Threshold("index turn nanos", 200_000_000, 100_000);
 
     private static final Threshold COMMIT_MILLIS = new Threshold("index commit millis", 5_000, 500);
 
@@ -342,7 +342,7 @@ final class OpenIndex {
             boolean mayGrow = isWithinQuota && node.hasDiskSpace().test(0);
             IndexFiles.Step step = IndexFiles.Step.MORE;
             while (step == IndexFiles.Step.MORE) {
-                if (node.nanoTime().getAsLong() - startNanos > TURN_NANOS) {
+                if (node.nanoTime().getAsLong() - startNanos > TURN_NANOS.get()) {
                     return yieldTurn(open);
                 }
                 step = open.step(mayGrow);

@@ -6,6 +6,7 @@ import io.meridian.engine.Bytes;
 import io.meridian.engine.FailureKind;
 import io.meridian.engine.Reply;
 import io.meridian.engine.ReplySize;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.Command.Query;
 import io.meridian.engine.command.Flag;
@@ -48,7 +49,7 @@ public final class Reads {
      */
     private static final int PENDING_MAX = 1024;
     /** The initial limit on pending reads, while the size of their replies is still unknown. */
-    private static final int PENDING_INITIAL = 16;
+    private static final Threshold PENDING_INITIAL = new Threshold("pending reads at first", 16, 1);
     /** The approximate limit on the replies of all pending reads, estimated from the last reply. */
     private static final long REPLIES_BYTES_MAX = 16L << 20;
     /** How often a replica refreshes its staleness. It only appears fresher at those moments. */
@@ -70,7 +71,7 @@ public final class Reads {
     // Replaced in each loop iteration. It takes several references per read, and under G1 storing a reference needs a
     // memory fence unless the object is young.
     private CheckedQuery checkedQuery;
-    private int pendingMax = PENDING_INITIAL;
+    private int pendingMax = PENDING_INITIAL.get();
     // Whether any pending read is expensive. Stays set until all are answered.
     private boolean isAnyLong;
     private boolean isDelivering;
@@ -451,6 +452,8 @@ public final class Reads {
         long fit = REPLIES_BYTES_MAX / Math.max(1, ReplySize.onWire(answer.reply(), REPLIES_BYTES_MAX));
         pendingMax = Math.clamp(fit, 1, Math.min(PENDING_MAX, 2 * pendingMax));
         Replica.ReadPosition shown = answer.shown();
+        assert shown == null || request.level().isEventual() || !isBelowMinIndex(request.route(), shown)
+                : "a session goes back in time";
         if (shown != null
                 && !shown.isComplete()
                 && answer.tenure() == request.route().tenure()) {
@@ -478,6 +481,13 @@ public final class Reads {
                             shown.stalenessMillis());
         }
         request.sink().reply(answer.reply());
+    }
+
+    /** False after a failover, which may have lost what the session has seen. */
+    private boolean isBelowMinIndex(GroupRoute route, Replica.ReadPosition shown) {
+        return route.epoch() == 0
+                && minIndexes().incarnation(route) == shown.incarnation()
+                && shown.index() < minIndexes().index(route);
     }
 
     /** Whether a reply contains data that was read. The nil of a transaction aborted by WATCH does not. */

@@ -17,7 +17,7 @@ public final class ActiveExpiry {
     /** Removing this many keys takes about a millisecond. */
     private static final Threshold KEYS_MAX = new Threshold("expired keys per entry", 1_000, 2);
 
-    private static final int DATABASES_MAX = 256;
+    private static final Threshold DATABASES_MAX = new Threshold("expiring databases per entry", 256, 1);
 
     /**
      * Serves wherever any entry will do. Below feature level 3 it removes expired keys of all databases; from then on
@@ -64,7 +64,7 @@ public final class ActiveExpiry {
         if (group.featureLevel() < FeatureLevels.LEVEL_3) {
             return Optional.of(EXPIRE);
         }
-        List<Integer> due = group.activeExpiry().dueDatabases(millis, DATABASES_MAX);
+        List<Integer> due = group.activeExpiry().dueDatabases(millis, DATABASES_MAX.get());
         return due.isEmpty() ? Optional.empty() : Optional.of(new Section.ExpireIn(KEYS_MAX.get(), due));
     }
 

@@ -2,6 +2,7 @@
 package io.meridian.store.expiry;
 
 import io.meridian.engine.FeatureLevels;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.store.files.DiskSpace;
@@ -12,7 +13,6 @@ import io.meridian.store.state.AppliedState;
 import io.meridian.store.time.GroupClock;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Decides when a sleeping database wakes so that its expired keys are removed. Thread-safe.
@@ -23,7 +23,8 @@ import java.util.concurrent.TimeUnit;
  * changes.
  */
 public final class SleeperExpiry {
-    private static final long VISIT_MILLIS = TimeUnit.HOURS.toMillis(1);
+    private static final Threshold VISIT_MILLIS =
+            new Threshold("millis until a sleeper wakes for expiry", 3_600_000, 1_000);
 
     /** The leader removes the keys of its own resident databases sooner than this. */
     private static final long OVERDUE_MILLIS = 300;
@@ -71,7 +72,7 @@ public final class SleeperExpiry {
         position = group.activeExpiry().forEachDueSleeper(position, now, (database, firstExpiry) -> {
             // One at a time, because thousands are due together after an outage.
             boolean isVisited = leads
-                    && (now - firstExpiry > VISIT_MILLIS || (disk.isLow() && isMostlyExpired(database, now)))
+                    && (now - firstExpiry > VISIT_MILLIS.get() || (disk.isLow() && isMostlyExpired(database, now)))
                     && wanted.isEmpty()
                     && !sleep.isAnyWaking();
             if ((isVisited || group.effects().wantsExpiries(database))

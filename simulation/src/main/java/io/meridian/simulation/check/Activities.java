@@ -80,8 +80,23 @@ public final class Activities {
         return all.stream().anyMatch(activity -> activity.action == action && mayHaveEffect(activity));
     }
 
+    /** Whether one of these actions has been tried at any time since the given one. */
+    public boolean hasHappenedSince(long nanos, List<Action> actions) {
+        return all.stream()
+                .anyMatch(activity -> actions.contains(activity.action) && activity.overlaps(nanos, Long.MAX_VALUE));
+    }
+
     private static boolean mayHaveEffect(Activity activity) {
         return activity.effect == Effect.DONE || activity.endedNanos == Long.MAX_VALUE;
+    }
+
+    /** Whether no fault, failover or restore of the cluster has hindered any node at any time since the given one. */
+    public boolean isCalmSince(long nanos) {
+        return all.stream()
+                .filter(activity -> activity.action.hindersNodes()
+                        || activity.action == Action.FAILOVER
+                        || activity.action == Action.RESTORE_CLUSTER)
+                .noneMatch(activity -> mayHaveEffect(activity) && activity.overlaps(nanos, Long.MAX_VALUE));
     }
 
     /** Whether a fault has hindered the nodes outside a region, or their links, at any time since the given one. */

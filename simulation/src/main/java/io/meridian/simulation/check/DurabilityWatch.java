@@ -3,7 +3,9 @@ package io.meridian.simulation.check;
 
 import io.meridian.engine.Bytes;
 import io.meridian.engine.apply.GroupState;
+import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
+import io.meridian.metadata.NodeId;
 import io.meridian.metadata.Topology;
 import io.meridian.simulation.cluster.Cluster;
 import io.meridian.simulation.cluster.Database;
@@ -21,6 +23,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -55,16 +58,18 @@ public final class DurabilityWatch {
     private final Map<String, Write> records = new HashMap<>();
     // The entries that may revoke a right, with their text.
     private final Map<Entry, String> revoking = new LinkedHashMap<>();
-    private final RestoreWatch restores = new RestoreWatch();
+    private final RestoreWatch restores;
     private long movedNanos;
+    private long changingNanos;
 
     /** @param start its first bytes, in ISO 8859-1 */
-    record Entry(String group, long index, String start, long nanos) {}
+    record Entry(String group, long incarnation, long index, long groupMillis, String start, long nanos) {}
 
     public DurabilityWatch(Cluster cluster, History history, Predicate<Database> mayBeDeleted) {
         this.mayBeDeleted = mayBeDeleted;
         this.cluster = cluster;
         this.history = history;
+        this.restores = new RestoreWatch(history);
         history.reportTo(this);
     }
 
@@ -89,7 +94,9 @@ public final class DurabilityWatch {
         String text = new String(bytes.array(), bytes.offset(), bytes.length(), StandardCharsets.ISO_8859_1);
         Entry entry = new Entry(
                 group,
+                after.incarnation(),
                 index,
+                after.epochMillis(),
                 text.substring(0, Math.min(START_BYTES, text.length())).replaceFirst("\0+\\z", ""),
                 cluster.scheduler().nowNanos());
         restores.committed(entry, after);
@@ -97,13 +104,12 @@ public final class DurabilityWatch {
                 .results()
                 .forEach(value -> entries.computeIfAbsent(value.group(), _ -> new ArrayList<>())
                         .add(entry));
-        if ((text.contains("DELUSER")
-                        || text.contains("-@all")
-                        || UUID.matcher(text).find())
-                && cluster.regionsOf(group).size() > 1
-                && cluster.topology().filter(Topology::isChanging).isEmpty()) {
+        if (text.contains("DELUSER")
+                || text.contains("SETUSER")
+                || UUID.matcher(text).find()) {
             revoking.put(entry, text);
         }
+        changingNanos = cluster.topology().filter(Topology::isChanging).isPresent() ? entry.nanos() : changingNanos;
         List<List<String>> recent = voters.getOrDefault(group, Map.of()).values().stream()
                 .flatMap(List::stream)
                 .toList();
@@ -126,6 +132,14 @@ public final class DurabilityWatch {
 
     private static Stream<Machine> holders(Entry entry, Stream<Machine> machines) {
         return machines.filter(machine -> machine.disk().hasSynced(entry.group(), entry.index(), entry.start()));
+    }
+
+    /** The entry that has a value, unless there are several, or keys have moved since. */
+    Optional<Entry> onlyEntryOf(String value) {
+        return Optional.ofNullable(entries.get(value))
+                .filter(all -> all.size() == 1)
+                .map(List::getFirst)
+                .filter(entry -> entry.nanos() > movedNanos);
     }
 
     boolean isSyncedIn(String region, Entry entry) {
@@ -173,7 +187,7 @@ public final class DurabilityWatch {
         }
     }
 
-    /** A revocation must survive the loss of a region: if its group has several, two have synced it. */
+    /** A revocation must survive the loss of a region: if its group has several, two have synced it. Half of the replicas of one outside its home have, unless it needs no failover. */
     void revoked(String mark, long requestedNanos) {
         Entry earliest = revoking.keySet().stream()
                 .filter(entry -> entry.nanos() >= requestedNanos
@@ -181,13 +195,10 @@ public final class DurabilityWatch {
                 .findFirst()
                 .orElse(null);
         if (earliest != null
-                && movedNanos < requestedNanos
+                && Math.max(movedNanos, changingNanos) < requestedNanos
                 && history.breaksNanos().isEmpty()
                 && cluster.regionsOf(earliest.group()).size() > 1
-                && cluster.regions().stream()
-                                .filter(region -> isSyncedIn(region, earliest))
-                                .count()
-                        < 2) {
+                && !survivesRegion(earliest)) {
             throw Invariant.DURABILITY.violated(
                     "a revocation is acknowledged, but only %s have synced entry %d of group %s"
                             .formatted(
@@ -196,6 +207,39 @@ public final class DurabilityWatch {
                                     earliest.index(),
                                     earliest.group()));
         }
+    }
+
+    private boolean survivesRegion(Entry entry) {
+        Optional<Group> group = cluster.topology()
+                .filter(known -> !known.isChanging())
+                .flatMap(known -> known.findGroup(GroupId.parse(entry.group())));
+        return cluster.regions().stream()
+                                .filter(region -> isSyncedIn(region, entry))
+                                .count()
+                        > 1
+                && group.filter(known -> known.voters().stream()
+                                .allMatch(voter ->
+                                        regionOf(voter).equals(known.home().name())))
+                        .map(known ->
+                                known.nodes().stream()
+                                        .collect(Collectors.groupingBy(this::regionOf))
+                                        .entrySet()
+                                        .stream()
+                                        .anyMatch(region -> !region.getKey()
+                                                        .equals(known.home().name())
+                                                && 2
+                                                                * holders(
+                                                                                entry,
+                                                                                region.getValue().stream()
+                                                                                        .map(node -> cluster.machine(
+                                                                                                node.name())))
+                                                                        .count()
+                                                        >= region.getValue().size()))
+                        .orElse(true);
+    }
+
+    private String regionOf(NodeId node) {
+        return cluster.machine(node.name()).region();
     }
 
     /** Requires another replica to have the acknowledged records of a segment that a node is about to delete. */
@@ -227,17 +271,29 @@ public final class DurabilityWatch {
         }
     }
 
-    /** Requires a move's target to have the acknowledged records that its source is about to give up. */
+    /** Requires most voters of a move's target to have the acknowledged records that its source is about to give up. */
     void beforeSweep(int database, String source, String target) {
-        Set<String> missing = recordsOf("db-" + database + "-", source, cluster.machines());
-        missing.retainAll(records.keySet());
-        missing.removeAll(recordsOf("db-" + database + "-", target, cluster.machines()));
-        if (!missing.isEmpty()
+        String files = "db-" + database + "-";
+        Set<String> needed = recordsOf(files, source, cluster.machines());
+        needed.retainAll(records.keySet());
+        Predicate<List<Machine>> haveAll =
+                machines -> recordsOf(files, target, machines).containsAll(needed);
+        List<Machine> voters = cluster
+                .topology()
+                .filter(known -> !known.isChanging())
+                .flatMap(known -> known.findGroup(GroupId.parse(target)))
+                .stream()
+                .flatMap(group -> group.voters().stream())
+                .map(voter -> cluster.machine(voter.name()))
+                .toList();
+        List<Machine> lacking =
+                voters.stream().filter(voter -> !haveAll.test(List.of(voter))).toList();
+        if ((!haveAll.test(cluster.machines()) || (!lacking.isEmpty() && 2 * lacking.size() >= voters.size()))
                 && cluster.machines().stream()
                         .noneMatch(machine ->
                                 machine.hasLostDisk() || machine.disk().isUnmounted())) {
             throw Invariant.LAST_COPY.violated(
-                    "group " + source + " gives up " + missing + ", which no replica of " + target + " has");
+                    "group " + source + " gives up " + needed + ", of which " + lacking + " lack some in " + target);
         }
     }
 

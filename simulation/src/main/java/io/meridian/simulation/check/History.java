@@ -19,6 +19,7 @@ public final class History {
 
     private final Scheduler scheduler;
     private final Recorder recorder;
+    private final Activities activities;
     private final List<Write> writes = new ArrayList<>();
     private final List<List<String>> transactions = new ArrayList<>();
     private final Set<String> confirmed = new HashSet<>();
@@ -29,8 +30,10 @@ public final class History {
     private final Map<String, Long> revokedNanos = new HashMap<>();
     // When a group began a new epoch, or its data was replaced.
     private final List<Long> breaksNanos = new ArrayList<>();
-    private final Set<String> unauthorized = new HashSet<>();
+    // By value: the login with which it was sent.
+    private final Map<String, String> logins = new HashMap<>();
     private Optional<DurabilityWatch> durability = Optional.empty();
+    private Optional<ReadWatch> reads = Optional.empty();
     private int values;
     private int sessions;
     private int failovers;
@@ -40,12 +43,17 @@ public final class History {
 
     public History(Scheduler scheduler) {
         this.scheduler = scheduler;
+        this.activities = new Activities(scheduler);
         this.recorder = new Recorder(scheduler::nowNanos, OPERATIONS_MAX);
     }
 
     /** The reads and writes of keys, for the checks of the chaos tests. */
     public Recorder recorder() {
         return recorder;
+    }
+
+    public Activities activities() {
+        return activities;
     }
 
     /** A value that is no part of another, so that it can be searched for in files. */
@@ -61,10 +69,19 @@ public final class History {
         durability = Optional.of(watch);
     }
 
+    void reportTo(ReadWatch watch) {
+        reads = Optional.of(watch);
+    }
+
+    public ReadWatch reads() {
+        return reads.orElseThrow();
+    }
+
     public void add(Write write) {
         writes.add(write);
         if (write.isAcknowledged()) {
             durability.ifPresent(watch -> watch.acknowledged(write));
+            reads.ifPresent(watch -> watch.acknowledged(write));
         }
     }
 
@@ -78,13 +95,14 @@ public final class History {
         revokedNanos.putIfAbsent(login, scheduler.nowNanos());
     }
 
-    /** Records a value that was sent after its login had been revoked. Only a lost region may accept it. */
-    public void addUnauthorized(String value) {
-        unauthorized.add(value);
+    /** Records the login with which a value was sent. */
+    public void addLogin(String value, String login) {
+        logins.put(value, login);
     }
 
-    boolean isUnauthorized(Write write) {
-        return unauthorized.contains(write.value());
+    /** Whether the login of a write had been revoked by this time. Only a lost region may accept it after that. */
+    boolean isUnauthorized(Write write, long nanos) {
+        return isRevoked(logins.getOrDefault(write.value(), ""), nanos);
     }
 
     /** Whether a write that is sent with this login at this time must never be part of its database. */
@@ -202,6 +220,15 @@ public final class History {
     /** Whether a restore may have undone a replay. */
     boolean wasRestoredAfterFailover(Database database) {
         return restoresOf(database).stream().anyMatch(restore -> restore.wasAppliedAfter(firstFailoverNanos));
+    }
+
+    /** Whether a database was restored on only one side of the only failover. */
+    boolean wasRestoredOnOneSide(Database database) {
+        return failovers == 1
+                && clusterRestores.isEmpty()
+                && restoresOf(database).stream()
+                        .anyMatch(restore -> restore.requestedNanos() > firstFailoverNanos
+                                && restore.wasAppliedAfter(restore.requestedNanos()));
     }
 
     public void remove(Restore refused) {

@@ -14,6 +14,7 @@ import io.meridian.engine.placement.KeyOwnership;
 import io.meridian.engine.placement.KeyOwnership.Stage;
 import io.meridian.engine.placement.Layout;
 import io.meridian.metadata.Topology;
+import io.meridian.server.node.Node;
 import io.meridian.simulation.cluster.Cluster;
 import io.meridian.simulation.cluster.Configuration;
 import io.meridian.simulation.cluster.Database;
@@ -24,13 +25,14 @@ import io.meridian.simulation.cluster.Timeline;
 import io.meridian.simulation.disk.Disk;
 import io.meridian.simulation.hooks.Hooks;
 import io.meridian.simulation.patch.Probe;
+import io.meridian.simulation.plan.Action;
+import io.meridian.simulation.plan.Plan;
 import io.meridian.simulation.plan.Trigger;
 import io.meridian.simulation.runtime.Scheduler;
-import io.meridian.store.raft.Applier;
+import io.meridian.store.read.ReadParts;
 import io.meridian.store.state.AppliedState;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.lang.ref.WeakReference;
+import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,12 +57,8 @@ public final class ReplicaWatch implements Hooks.Observer {
     /** The default pause, two seconds, and a few round trips. */
     private static final Duration SWITCH_MAX = Duration.ofMillis(4_200);
 
-    /** Stands for the checksum of an amended entry, which was first applied without its amendment. */
-    private static final long AMENDED = -1;
-
-    private static final VarHandle STATE = field(AppliedState.class, "state", GroupState.class);
-    private static final VarHandle GROUP = field(AppliedState.class, "group", String.class);
-    private static final VarHandle APPLIER_GROUP = field(Applier.class, "group", String.class);
+    /** Stands for the checksum of an inherited entry, or of an amended one, which was first applied without its amendment. */
+    private static final long INCOMPARABLE = -1;
 
     private final Cluster cluster;
     private final Scheduler scheduler;
@@ -69,6 +67,11 @@ public final class ReplicaWatch implements Hooks.Observer {
     private final Signals signals;
     private final DurabilityWatch durability;
     private final MemberWatch members;
+    private final ReadWatch reads;
+    private final ExpiryWatch expiry;
+    private final boolean comparesDigests;
+    // By the epoch of a position.
+    private final Map<Position, ReferenceReplica> references = new HashMap<>();
 
     private final Map<Position, Applied> entries = new HashMap<>();
     // By node and group.
@@ -98,6 +101,7 @@ public final class ReplicaWatch implements Hooks.Observer {
     private Optional<String> lastSource = Optional.empty();
     private Optional<Long> lastArrivalNanos = Optional.empty();
     private boolean allowsLongSwitches;
+    private boolean isInReference;
     private int repairedChunks;
     private long repairsStalledUntilNanos;
 
@@ -109,7 +113,11 @@ public final class ReplicaWatch implements Hooks.Observer {
 
     private record Lineage(int clusterRestores, String group, long incarnation) {}
 
-    private record Position(Lineage lineage, long epoch, long index) {}
+    private record Position(Lineage lineage, long epoch, long index) {
+        Position ofEpoch() {
+            return new Position(lineage, epoch, 0);
+        }
+    }
 
     /** @param previousIndex of the entry that the replica applied before it; 0 if it began with a snapshot */
     private record Applied(String node, long checksum, long previousIndex, Summary after) {}
@@ -127,8 +135,17 @@ public final class ReplicaWatch implements Hooks.Observer {
     private record Newest(long epoch, long index, Map<Integer, KeyOwnership> ownerships, Object metadata) {}
 
     public ReplicaWatch(
-            Cluster cluster, History history, Signals signals, DurabilityWatch durability, MemberWatch members) {
+            Plan plan,
+            Cluster cluster,
+            History history,
+            Signals signals,
+            DurabilityWatch durability,
+            MemberWatch members) {
         this.members = members;
+        this.reads = new ReadWatch(cluster, history, durability);
+        this.expiry = new ExpiryWatch(cluster.scheduler(), history.activities());
+        // A digest would find the damage before the node does.
+        this.comparesDigests = !plan.has(Action.DAMAGED_COLD_FILE) && !plan.has(Action.LOST_VALUE);
         this.durability = durability;
         this.cluster = cluster;
         this.scheduler = cluster.scheduler();
@@ -137,11 +154,15 @@ public final class ReplicaWatch implements Hooks.Observer {
         this.signals = signals;
     }
 
-    private static VarHandle field(Class<?> owner, String name, Class<?> type) {
+    /** Reads a field of the product, whatever its visibility. */
+    private static Object valueOf(Object owner, String name) {
         try {
-            return MethodHandles.privateLookupIn(owner, MethodHandles.lookup()).findVarHandle(owner, name, type);
+            Field field = owner.getClass().getDeclaredField(name);
+            field.setAccessible(true);
+            return field.get(owner);
         } catch (ReflectiveOperationException renamed) {
-            throw new LinkageError("the simulator needs the field " + owner.getName() + "." + name, renamed);
+            throw new IllegalStateException(
+                    "the simulator needs the field " + name + " of " + owner.getClass(), renamed);
         }
     }
 
@@ -197,6 +218,9 @@ public final class ReplicaWatch implements Hooks.Observer {
 
     @Override
     public void returned(String probe, Object target, Object[] arguments) {
+        if (isInReference) {
+            return;
+        }
         String node = scheduler.currentProcess().name();
         try {
             Optional<Machine> empty = cluster.machines().stream()
@@ -204,7 +228,7 @@ public final class ReplicaWatch implements Hooks.Observer {
                     .findFirst();
             if (empty.isPresent()) {
                 if (target instanceof AppliedState replica) {
-                    appliedWithoutVolume(empty.get(), (GroupState) STATE.getVolatile(replica));
+                    appliedWithoutVolume(empty.get(), (GroupState) valueOf(replica, "state"));
                 }
                 return;
             }
@@ -226,7 +250,7 @@ public final class ReplicaWatch implements Hooks.Observer {
                 case REPAIRING -> {
                     repairedChunks++;
                     scheduler.delay(Math.max(0, repairsStalledUntilNanos - scheduler.nowNanos()));
-                    if (cluster.tuning().isRarely("slow repairs", 3)) {
+                    if (cluster.tuning().isRarely("slow repairs", 2)) {
                         scheduler.sleep(400);
                     }
                 }
@@ -247,8 +271,16 @@ public final class ReplicaWatch implements Hooks.Observer {
                         signals.fire(Trigger.VOTERS_CHANGING);
                     }
                 }
+                case LEADER_ROUND_BEGINS ->
+                    reads.leaderRoundBegins(node, ((ReadParts) valueOf(target, "parts")).state(), arguments[0]);
+                case REGION_ROUND_BEGINS ->
+                    reads.regionRoundBegins(node, ((ReadParts) valueOf(target, "parts")).state(), arguments[0]);
+                case ROUND_CONFIRMED ->
+                    reads.confirmed(target, (Long) valueOf(arguments[0], "acknowledged"), (Long)
+                            valueOf(arguments[0], "committed"));
                 case ELECTED -> {
-                    leaders.put((String) APPLIER_GROUP.get((Applier) target), node);
+                    expiry.elected((String) valueOf(target, "group"));
+                    leaders.put((String) valueOf(target, "group"), node);
                     signals.fire(Trigger.ELECTED);
                 }
                 case LOG_FROZEN -> {
@@ -280,8 +312,8 @@ public final class ReplicaWatch implements Hooks.Observer {
     }
 
     private void applied(String node, AppliedState replica, long index, Bytes entry) {
-        String group = (String) GROUP.get(replica);
-        GroupState state = (GroupState) STATE.getVolatile(replica);
+        String group = (String) valueOf(replica, "group");
+        GroupState state = (GroupState) valueOf(replica, "state");
         if (rivals.contains(state.incarnation())) {
             throw Invariant.INCARNATIONS.violated(node + " applies an entry of the second incarnation of " + group);
         }
@@ -303,12 +335,22 @@ public final class ReplicaWatch implements Hooks.Observer {
             requireAllowedLevel(group, state.featureLevel());
         }
         if (state.isInitialized()) {
+            reads.applied(node, state);
+            if (leaderOf(group).equals(Optional.of(node))) {
+                expiry.applied(group, state);
+            }
+            boolean isInherited = isInherited(node, group, state);
+            if (isInherited && !entries.containsKey(position)) {
+                references.remove(position.ofEpoch());
+            } else if (!isInherited && comparesDigests && state.incarnation() != 0) {
+                compareWithReference(node, position, entry, state);
+            }
             compare(
                     position,
                     new Applied(
                             node,
-                            isAmended ? AMENDED : checksum.getValue(),
-                            last != null && last.state().refersTo(state) ? last.index() : 0,
+                            isAmended || isInherited ? INCOMPARABLE : checksum.getValue(),
+                            !isInherited && last != null && last.state().refersTo(state) ? last.index() : 0,
                             new Summary(state)));
         }
 
@@ -319,6 +361,36 @@ public final class ReplicaWatch implements Hooks.Observer {
             newest.put(lineage, now);
             advanced(node, group, before, now);
         }
+    }
+
+    /** Whether a new epoch applies an entry of an earlier one. The lost voters may have overwritten it instead. */
+    private boolean isInherited(String node, String group, GroupState state) {
+        return history.hasFailover()
+                && cluster.machine(node)
+                        .node()
+                        .filter(Node::isServing)
+                        .flatMap(running -> running.serving().store().replica(group))
+                        .filter(replica -> replica.epoch() <= state.epoch())
+                        .isEmpty();
+    }
+
+    private void compareWithReference(String node, Position position, Bytes entry, GroupState state) {
+        ReferenceReplica reference = references.get(position.ofEpoch());
+        boolean isNew = !entries.containsKey(position);
+        isInReference = true;
+        cluster.disks()
+                .unobserved(() -> scheduler.atomically(() -> {
+                    if (reference != null) {
+                        if (isNew) {
+                            reference.apply(position.index(), entry);
+                        }
+                        reference.compare(node, position.index(), state);
+                    } else if (isNew) {
+                        ReferenceReplica.copyOf(position.lineage().group(), state)
+                                .ifPresent(copy -> references.put(position.ofEpoch(), copy));
+                    }
+                }));
+        isInReference = false;
     }
 
     private void requireOwnId(DatabaseCopy copy, int id) {
@@ -383,7 +455,7 @@ public final class ReplicaWatch implements Hooks.Observer {
         Applied first = entries.putIfAbsent(position, applied);
         if (first != null
                 && (((first.checksum() != applied.checksum() || !first.after().equals(applied.after()))
-                                && Math.min(first.checksum(), applied.checksum()) != AMENDED)
+                                && Math.min(first.checksum(), applied.checksum()) != INCOMPARABLE)
                         || (first.previousIndex() != applied.previousIndex()
                                 && Math.min(first.previousIndex(), applied.previousIndex()) > 0))) {
             throw Invariant.SAME_ENTRIES.violated("at " + position + ": " + first + ", but " + applied);

@@ -67,6 +67,23 @@ public final class WriteCheck {
         }
     }
 
+    /** Checks what a replay has added to these values: it crosses no restore, and acts for no revoked login. */
+    public void requireHeldBack(List<String> before, long replayNanos) {
+        Set<String> old = Set.copyOf(before);
+        List<Write> replayed = writes.stream()
+                .filter(write -> write.callNanos() < replayNanos && countOf(write) > 0 && !old.contains(write.value()))
+                .toList();
+        if (history.wasRestoredOnOneSide(database)) {
+            requireNone(Invariant.RESTORES, "were replayed across a restore", replayed.stream());
+        }
+        if (!history.mayLoseConfirmed()) {
+            requireNone(
+                    Invariant.REVOCATIONS,
+                    "were replayed for a revoked login",
+                    replayed.stream().filter(write -> history.isUnauthorized(write, replayNanos)));
+        }
+    }
+
     /** Checks the lists in a Redis. A failover may have lost writes, or have left the export in the lost region. */
     public void requireExported(long cutoverNanos) {
         if (!history.hasFailover()) {
@@ -141,7 +158,9 @@ public final class WriteCheck {
         requireNone(
                 Invariant.REVOCATIONS,
                 "were sent with a revoked login, and are present",
-                stored.stream().filter(write -> history.isUnauthorized(write) && !history.mayLoseConfirmed()));
+                stored.stream()
+                        .filter(write ->
+                                history.isUnauthorized(write, write.callNanos()) && !history.mayLoseConfirmed()));
         requireNone(
                 Invariant.ACKNOWLEDGED_WRITES,
                 "were applied twice",

@@ -32,7 +32,11 @@ public final class Http {
             if (status / 100 == 2) {
                 return Outcome.OK;
             }
-            return status == LOST || status == 500 || status == 504 ? Outcome.UNKNOWN : Outcome.FAIL;
+            boolean isUnknown = status == LOST
+                    || status == 500
+                    || status == 504
+                    || json().path("error").asText().startsWith("UNKNOWN");
+            return isUnknown ? Outcome.UNKNOWN : Outcome.FAIL;
         }
 
         public boolean isAnswered() {

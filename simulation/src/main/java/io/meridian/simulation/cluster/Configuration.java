@@ -124,7 +124,7 @@ public final class Configuration {
                 (name, values) -> lines.add(name + ": " + plan.tuning().oneOf(name, values));
         draw.accept("threads.event-loops", List.of("1", "1", "2"));
         draw.accept("timeouts.session-wait", List.of("50ms", "50ms", "0ms", "500ms"));
-        draw.accept("timeouts.request", List.of("10s", "10s", "10s", "4s"));
+        draw.accept("timeouts.request", List.of("10s", "10s", "2s", "4s"));
         draw.accept("raft.relay", List.of("true", "true", "false"));
 
         draw.accept("raft.repair-bytes-per-second", List.of("64MiB", "4KiB"));

@@ -4,6 +4,8 @@ package io.meridian.simulation.cluster;
 /** What a scenario can violate. */
 public enum Invariant {
     SAME_ENTRIES("replicas at the same incarnation, epoch and index have applied the same entries"),
+    SNAPSHOTS("a snapshot and the entries after it yield the same state as all entries"),
+    READS("a read index covers what replicas have applied, and a node answers only after it has heard from a majority"),
     ONE_OWNER("two groups accept writes to one key only if a failover or a restore separates them"),
     LAST_COPY("no group deletes the last complete copy of a key or segment"),
     ONE_PLACEMENT("within one history, a layout generation has one placement"),

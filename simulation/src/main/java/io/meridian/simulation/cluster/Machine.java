@@ -42,6 +42,7 @@ public final class Machine {
     private @Nullable Node node;
     private Volume volume = Volume.MOUNTED;
     private boolean hasLostDisk;
+    private boolean hasBeenRival;
     private BooleanSupplier mayRefuseDamage = () -> false;
     private boolean isEnabled;
     private int holds;
@@ -119,6 +120,11 @@ public final class Machine {
 
     public void markRival() {
         volume = Volume.OF_RIVAL;
+        hasBeenRival = true;
+    }
+
+    public boolean hasBeenRival() {
+        return hasBeenRival;
     }
 
     /** Whether the operator wants its node to run. */

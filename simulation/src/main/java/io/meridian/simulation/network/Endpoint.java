@@ -160,7 +160,11 @@ public final class Endpoint implements SimulatedProcess.Resource {
             sum.update(bytes);
             network.scheduler.record(sum.getValue(), address);
             unreadByPeer += bytes.length;
-            send(() -> peer.receive(bytes));
+            Runnable news = network.carryNews(host, peer.host);
+            send(() -> {
+                news.run();
+                peer.receive(bytes);
+            });
         }
         return bytes.length;
     }

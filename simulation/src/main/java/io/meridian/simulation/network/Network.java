@@ -28,6 +28,8 @@ public final class Network {
     private final List<LinkFault> faults = new ArrayList<>();
     private final List<Runnable> heldBack = new ArrayList<>();
     private final Map<LinkFault, Healing> healing = new HashMap<>();
+    // By node, and then by any other: the latest time from which a chain of packets has led from that one to this.
+    private final Map<Host, Map<Host, Long>> heardNanos = new HashMap<>();
     private Consumer<InetSocketAddress> onConnect = _ -> {};
     private int connections;
     private int packetsPerLoss;
@@ -123,6 +125,27 @@ public final class Network {
         scheduler.currentProcess().own(listener);
         listeners.put(address, listener);
         return listener;
+    }
+
+    /** Whether anything that one node has known since this time can have reached another, directly or through others. */
+    public boolean hasHeard(Host node, Host from, long sinceNanos) {
+        return node.equals(from) || heardNanos.getOrDefault(node, Map.of()).getOrDefault(from, -1L) >= sinceNanos;
+    }
+
+    /** Returns what records the arrival of a packet that is sent now. What clients pass on does not count. */
+    Runnable carryNews(Host from, Host to) {
+        if (from.region().isEmpty() || to.region().isEmpty()) {
+            return () -> {};
+        }
+        Map<Host, Long> news = heardNanos.getOrDefault(from, Map.of());
+        long sentNanos = scheduler.nowNanos();
+        return () -> {
+            // Packets in flight share the old map.
+            Map<Host, Long> known = new HashMap<>(heardNanos.getOrDefault(to, Map.of()));
+            news.forEach((host, nanos) -> known.merge(host, nanos, Math::max));
+            known.merge(from, sentNanos, Math::max);
+            heardNanos.put(to, known);
+        };
     }
 
     private Host currentHost() {

@@ -5,14 +5,18 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import io.meridian.proto.CatalogPeerGrpc;
+import io.meridian.proto.Hello;
 import io.meridian.proto.RaftPeerGrpc;
 import io.meridian.simulation.cluster.Cluster;
 import io.meridian.simulation.cluster.Configuration;
 import io.meridian.simulation.cluster.Invariant;
 import io.meridian.simulation.cluster.Machine;
 import io.meridian.simulation.network.BlockingSocket;
+import io.meridian.store.peer.PeerIdentity;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -51,7 +55,18 @@ public record AnonymousClient(Cluster cluster, Machine node) {
             }
         }
         requireUnreadRepliesBounded();
-        requireRefusedCall();
+        for (MethodDescriptor<?, ?> method :
+                List.of(RaftPeerGrpc.getExchangeMethod(), CatalogPeerGrpc.getEnterMethod())) {
+            Hello withoutSecret = Hello.newBuilder()
+                    .setCluster(cluster.name())
+                    .setFromNode(cluster.machines().getLast().name())
+                    .setToNode(node.name())
+                    .setProtocolVersion(PeerIdentity.PROTOCOL_VERSION)
+                    .build();
+            for (byte[] hello : List.of(new byte[0], new byte[] {-1}, withoutSecret.toByteArray())) {
+                requireRefusedCall(method, hello);
+            }
+        }
     }
 
     private void requireUnreadRepliesBounded() {
@@ -86,7 +101,12 @@ public record AnonymousClient(Cluster cluster, Machine node) {
         }
     }
 
-    private void requireRefusedCall() {
+    /** @param hello empty for none */
+    private <Q, R> void requireRefusedCall(MethodDescriptor<Q, R> method, byte[] hello) {
+        Metadata headers = new Metadata();
+        if (hello.length > 0) {
+            headers.put(Metadata.Key.of("meridian-hello-bin", Metadata.BINARY_BYTE_MARSHALLER), hello);
+        }
         var loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         ManagedChannel channel = NettyChannelBuilder.forAddress(node.address(Machine.PEER_PORT))
                 .eventLoopGroup(loops)
@@ -95,7 +115,12 @@ public record AnonymousClient(Cluster cluster, Machine node) {
                 .usePlaintext()
                 .build();
         AtomicBoolean isClosed = new AtomicBoolean();
-        channel.newCall(RaftPeerGrpc.getExchangeMethod(), CallOptions.DEFAULT)
+        // Unlike a unary call, it sends its headers at once.
+        channel.newCall(
+                        method.toBuilder()
+                                .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+                                .build(),
+                        CallOptions.DEFAULT)
                 .start(
                         new ClientCall.Listener<>() {
                             @Override
@@ -103,9 +128,9 @@ public record AnonymousClient(Cluster cluster, Machine node) {
                                 isClosed.set(true);
                             }
                         },
-                        new Metadata());
+                        headers);
         if (!cluster.scheduler().await(isClosed::get, TIMEOUT)) {
-            throw Invariant.ANONYMOUS_CLIENTS.violated(node + " waits for the message of a peer without a hello");
+            throw Invariant.ANONYMOUS_CLIENTS.violated(node + " waits for the message of a peer without the secret");
         }
         var _ = channel.shutdownNow();
     }

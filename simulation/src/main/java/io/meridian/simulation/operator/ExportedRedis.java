@@ -21,13 +21,15 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Stands in for the Redis of {@code admin export --follow}. It has one numbered database, and keeps RDB payloads. */
+/** Stands in for the Redis of {@code admin export --follow}. It keeps RDB payloads. */
 public final class ExportedRedis {
     /** A key that it has at first, and that no database has. */
     private static final String OLD_KEY = "left-over";
 
     private final String url;
-    private final Map<String, String> payloads = new TreeMap<>(Map.of(OLD_KEY, ""));
+    private final Map<String, String> first = new TreeMap<>(Map.of(OLD_KEY, ""));
+    // By numbered database, and then by key.
+    private final Map<String, Map<String, String>> numbered = new TreeMap<>(Map.of("0", first));
     private final Map<String, Integer> writes = new TreeMap<>();
 
     /** Listens until the scenario ends. */
@@ -53,14 +55,14 @@ public final class ExportedRedis {
     }
 
     public boolean hasOldKey() {
-        return payloads.containsKey(OLD_KEY);
+        return first.containsKey(OLD_KEY);
     }
 
     /** The values in the clients' lists. */
     public List<String> values() {
         List<String> values = new ArrayList<>();
         Stream.concat(Database.KEYS.stream(), Stream.of(Database.RETRIED))
-                .flatMap(key -> Stream.ofNullable(payloads.get(key)))
+                .flatMap(key -> Stream.ofNullable(first.get(key)))
                 .forEach(payload -> {
                     RdbReader list = new RdbReader(
                             new ByteReader(Bytes.of(payload.getBytes(StandardCharsets.ISO_8859_1))), _ -> {});
@@ -71,6 +73,7 @@ public final class ExportedRedis {
     }
 
     private void serve(BlockingSocket socket) {
+        Map<String, String> payloads = first;
         try (socket) {
             while (true) {
                 List<String> command = new ArrayList<>();
@@ -78,7 +81,10 @@ public final class ExportedRedis {
                     command.add(new String(socket.readBytes(lengthFrom(socket)), StandardCharsets.ISO_8859_1));
                     var _ = socket.readLine();
                 }
-                socket.write(answer(command));
+                if (command.getFirst().equals("SELECT")) {
+                    payloads = numbered.computeIfAbsent(command.get(1), _ -> new TreeMap<>());
+                }
+                socket.write(answer(command, payloads));
             }
         } catch (IOException _) {
             // The export has closed the connection.
@@ -89,8 +95,9 @@ public final class ExportedRedis {
         return Integer.parseInt(socket.readLine().substring(1));
     }
 
-    private String answer(List<String> command) {
+    private String answer(List<String> command, Map<String, String> payloads) {
         return switch (command.getFirst()) {
+            case "SELECT" -> "+OK\r\n";
             case "INFO" -> bulk(command.get(1).equals("keyspace") ? keyspace() : info());
             case "RESTORE" -> {
                 payloads.put(command.get(1), command.get(3));
@@ -114,7 +121,10 @@ public final class ExportedRedis {
     }
 
     private String keyspace() {
-        return payloads.isEmpty() ? "" : "db0:keys=" + payloads.size();
+        return numbered.entrySet().stream()
+                .filter(keys -> !keys.getValue().isEmpty())
+                .map(keys -> "db" + keys.getKey() + ":keys=" + keys.getValue().size())
+                .collect(Collectors.joining("\r\n"));
     }
 
     private String info() {

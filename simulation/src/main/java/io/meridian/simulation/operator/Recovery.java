@@ -10,6 +10,7 @@ import io.meridian.simulation.cluster.Cluster;
 import io.meridian.simulation.cluster.Database;
 import io.meridian.simulation.cluster.Invariant;
 import io.meridian.simulation.cluster.Machine;
+import io.meridian.simulation.plan.Action;
 import io.meridian.simulation.runtime.Scheduler;
 import java.net.ConnectException;
 import java.time.Duration;
@@ -193,8 +194,10 @@ public final class Recovery {
             // Any other reason for which a replica stops is a bug.
             boolean isAdvised = problems.stream()
                     .map(Problem::text)
-                    .anyMatch(
-                            text -> text.startsWith(node + " ") && text.contains("was failed over: restart the node"));
+                    .filter(text -> text.startsWith(node + " "))
+                    .anyMatch(text -> text.contains("was failed over: restart the node")
+                            || (text.contains("has bootstrapped again")
+                                    && cluster.machines().stream().anyMatch(Machine::hasBeenRival)));
             if (isAdvised
                     || (node.hasDiskErrors() && cluster.probe(node, "/livez").status() != 200)) {
                 restart(node);
@@ -263,7 +266,13 @@ public final class Recovery {
 
     /** Whether a problem names the node, or the change in progress waits for it. */
     private boolean isBlamed(Machine node, List<Problem> problems) {
-        return problems.stream().anyMatch(problem -> problem.text().contains(node.name()))
+        // A removal keeps its region's quorum, unless another node goes down at the same time.
+        boolean mayLackQuorum = history.activities().overlaps().stream()
+                .anyMatch(pair ->
+                        pair.first() == Action.CHANGE_MEMBERS && pair.second().hindersNodes());
+        return problems.stream()
+                        .anyMatch(problem -> problem.text().contains(node.name())
+                                || (mayLackQuorum && problem.check().equals("no-region-quorum")))
                 || (cluster.topology().filter(Topology::isChanging).isPresent()
                         && admin.call(cluster.anyServing(), "topology")
                                 .message()

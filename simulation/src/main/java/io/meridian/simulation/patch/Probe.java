@@ -8,9 +8,10 @@ import java.lang.classfile.MethodModel;
 import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The product's methods whose returns the simulator observes, for its invariants and triggers. */
+/** The product's methods whose calls the simulator observes, for its invariants and triggers. */
 public enum Probe {
     ENTRY_APPLIED("io/meridian/store/state/AppliedState", "apply"),
     STATE_REPLACED("io/meridian/store/state/AppliedState", "replace"),
@@ -22,6 +23,9 @@ public enum Probe {
     PROPOSED("io/meridian/router/route/InternalProposer", "send"),
     DATABASE_OPENED("io/meridian/engine/database/OpenDatabases", "put"),
     RECOVERED("io/meridian/store/backup/Recovery$Recovered", "<init>"),
+    LEADER_ROUND_BEGINS("io/meridian/store/read/LeaderRounds", "start", true),
+    REGION_ROUND_BEGINS("io/meridian/store/read/RegionRounds", "start", true),
+    ROUND_CONFIRMED("io/meridian/store/read/ReadIndexes$Round", "confirmed", true),
     ELECTED("io/meridian/store/raft/Applier", "onLeaderStart"),
     SNAPSHOT_BEGUN("io/meridian/store/raft/Applier", "onSnapshotSave"),
     SNAPSHOT_REQUESTED("com/alipay/sofa/jraft/storage/snapshot/SnapshotExecutorImpl", "registerDownloadingSnapshot");
@@ -29,7 +33,15 @@ public enum Probe {
     private final String className;
     private final String methodName;
 
+    private final boolean isAtEntry;
+
+    /** Observes the method's returns. */
     Probe(String className, String methodName) {
+        this(className, methodName, false);
+    }
+
+    Probe(String className, String methodName, boolean isAtEntry) {
+        this.isAtEntry = isAtEntry;
         this.className = className;
         this.methodName = methodName;
     }
@@ -52,7 +64,8 @@ public enum Probe {
     }
 
     CodeTransform reporting(MethodModel method) {
-        return Bytecode.atReturn(code -> report(code, method.methodTypeSymbol()));
+        Consumer<CodeBuilder> report = code -> report(code, method.methodTypeSymbol());
+        return isAtEntry ? Bytecode.atEntry(report) : Bytecode.atReturn(report);
     }
 
     /** Passes on the arguments that are objects or longs. */

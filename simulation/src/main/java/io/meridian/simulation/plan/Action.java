@@ -35,6 +35,8 @@ public enum Action {
     /** Keeps a Redis up to date with a database, and then cuts over. */
     EXPORT(Kind.OPERATION),
     SLEEP(Kind.OPERATION),
+    /** All replicas take two snapshots. */
+    COMPACT_LOGS(Kind.OPERATION),
     CREATE(Kind.OPERATION),
     ROTATE(Kind.OPERATION),
     /** Creates a user with ACL SETUSER before the steps, and deletes it in this one. */
@@ -65,6 +67,8 @@ public enum Action {
     COLD_VALUES(Kind.FAULT),
     /** Has values go cold on one node, and damages their files there. */
     DAMAGED_COLD_FILE(Kind.FAULT),
+    /** Damages the files of the target's search indexes, while it runs or is down. */
+    DAMAGED_INDEX(Kind.FAULT),
     /** Stops a node, and damages its votes, logs or snapshots. One peer may lag, and another be down. */
     DAMAGED_REPLICA(Kind.FAULT),
     NODE_PARTITION(Kind.FAULT),
@@ -79,6 +83,10 @@ public enum Action {
     SLOW_LINK(Kind.FAULT),
     /** One group's entries do not reach other regions, while all other messages do. */
     LAGGING_LOG(Kind.FAULT),
+    /** The target gets no entries of some or all of the groups that can do without it, but still reaches their leaders. */
+    LAGGING_NODE(Kind.FAULT),
+    /** Each leader of the database in turn hands over, or is cut off until another has been elected. */
+    LEADER_CHURN(Kind.FAULT),
     /** No node makes progress with the segments that it lacks. */
     STALLED_REPAIR(Kind.FAULT),
     /** No file of the backup target can be opened. It may also lose the backups of databases. */

@@ -42,7 +42,7 @@ final class AimedPlans {
         draft.prepareFor(List.of(operation));
         draft.add(draft.step(Trigger.IDLE, draft.upTo(2_000), operation).at(Target.METADATA_LEADER));
         if (operation == Action.RESTORE_DATABASE) {
-            draft.add(draft.step(Trigger.BACKUP_OPENED, Action.BACKUP_OUTAGE));
+            draft.add(draft.step(draft.nextTrigger(Action.BACKUP_OUTAGE), 0, Action.BACKUP_OUTAGE));
             return withLastStep(draft, draft.anyNodes());
         }
         boolean isMove = operation == Action.MOVE;

@@ -24,7 +24,11 @@ public enum Clients {
     /** Reads the topic as a member of a consumer group. */
     CONSUMER_GROUP,
     SCHEDULE,
-    /** Creates, uses and deletes further databases. */
+    /** Fills, flushes and swaps other numbered databases. */
+    NUMBERED,
+    /** Creates one user after another, and revokes each in some way while it is logged in at all nodes. */
+    USERS,
+    /** Creates and uses further databases, rotates their tokens, and deletes them. */
     TENANTS,
     /** Sends large requests without a token, before the steps. */
     ANONYMOUS

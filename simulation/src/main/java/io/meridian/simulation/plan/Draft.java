@@ -47,6 +47,7 @@ final class Draft {
             Action.DAMAGED_COLD_FILE,
             Action.DAMAGED_REPLICA,
             Action.MISSING_VOLUME,
+            Action.LEADER_CHURN,
             Action.PAUSED_LEADER);
 
     /** What ends a process, or fails its next write. */
@@ -54,8 +55,8 @@ final class Draft {
             EnumSet.of(Action.CRASH, Action.POWER_LOSS, Action.BLACKOUT, Action.FAILED_SYNC, Action.FULL_DISK);
 
     /** These last long, because they show only in what happens meanwhile. */
-    private static final Set<Action> LASTING =
-            EnumSet.of(Action.STUTTER, Action.LAGGING_LOG, Action.STALLED_REPAIR, Action.MISSING_VOLUME);
+    private static final Set<Action> LASTING = EnumSet.of(
+            Action.STUTTER, Action.LEADER_CHURN, Action.LAGGING_LOG, Action.STALLED_REPAIR, Action.MISSING_VOLUME);
 
     final SplittableRandom random;
     private final long seed;
@@ -101,6 +102,9 @@ final class Draft {
         if (random.nextInt(strays ? 3 : 4) == 0) {
             before.add(oneOf(List.of(Action.MOVE, Action.PLACE_PREFIX, Action.CHANGE_MEMBERS, Action.SWITCHOVER)));
         }
+        if (strays && random.nextBoolean()) {
+            before.add(Action.COMPACT_LOGS);
+        }
         if (actions.contains(Action.REPLAY)) {
             before.add(Action.FAILOVER);
         }
@@ -120,7 +124,7 @@ final class Draft {
         }
         Step last = steps.getLast();
         if (action == Action.BACKUP_OUTAGE && last.action() == Action.RESTORE_DATABASE) {
-            return Trigger.BACKUP_OPENED;
+            return oneOf(List.of(Trigger.BACKUP_OPENED, Trigger.PARTLY_LOADED));
         }
         if (ON_MANAGED.contains(last.action()) || MOVES.contains(last.action()) || last.action() == Action.CREATE) {
             likely.addAll(Collections.nCopies(last.action() == Action.CREATE ? 6 : 2, Trigger.PROPOSED));
@@ -237,6 +241,11 @@ final class Draft {
                 random.nextInt(8) < (has(Action.REPLACE_VOTERS) ? 0 : isAboutSurvival() ? 1 : strays ? 5 : 7)
                         ? Shape.Spread.NONE
                         : oneOf(List.of(Shape.Spread.MANAGED, Shape.Spread.ALL)));
+        if (has(Action.FAILOVER) && random.nextInt(4) == 0) {
+            // What an owner does before the lost writes are replayed.
+            oneOf(List.of(List.of(Action.ROTATE), List.of(Action.BACK_UP_DATABASE, Action.RESTORE_DATABASE)))
+                    .forEach(action -> add(step(Trigger.IDLE, 0, action)));
+        }
         int spare = nodes.indexOf(3);
         boolean changesMembers = has(Action.CHANGE_MEMBERS) || has(Action.REBALANCE);
         boolean leavesNodeBroken =
@@ -280,7 +289,7 @@ final class Draft {
             int percent = switch (kind) {
                 case ANONYMOUS -> 4;
                 case LARGE_VALUE, EDGE, TENANTS -> 8;
-                case CONSUMER_GROUP, SCHEDULE -> 15;
+                case CONSUMER_GROUP, SCHEDULE, NUMBERED, USERS -> 15;
                 case OUTBOX, TYPES, SEARCH, EXPIRY -> 33;
                 case KEYS, QUEUE, TOPICS, BALANCED, MIXED -> 45;
             };
@@ -290,6 +299,9 @@ final class Draft {
         }
         if (has(Action.STALLED_REPAIR) || has(Action.FULL_DISK) || clients.contains(Clients.CONSUMER_GROUP)) {
             clients.add(Clients.TOPICS);
+        }
+        if (has(Action.DAMAGED_INDEX)) {
+            clients.add(Clients.SEARCH);
         }
         if (clients.contains(Clients.EDGE)) {
             clients.add(Clients.MIXED);

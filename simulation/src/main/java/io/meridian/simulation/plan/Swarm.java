@@ -83,11 +83,19 @@ final class Swarm {
     /** The steps wait for a random time, or for a state to which the recent ones lead. */
     private static void keepGoing(List<Action> actions, Draft draft) {
         int meanMillis = draft.oneOf(List.of(400, 1_500, 3_000));
+        boolean hasLaggards = draft.random.nextBoolean();
         for (Action action : actions) {
             Trigger trigger = draft.nextTrigger(action);
             int gapMillis = (int) (meanMillis * Math.min(4, draft.random.nextExponential()));
-            draft.add(
-                    trigger == Trigger.AT_ONCE ? draft.step(trigger, gapMillis, action) : draft.step(trigger, action));
+            Step step =
+                    trigger == Trigger.AT_ONCE ? draft.step(trigger, gapMillis, action) : draft.step(trigger, action);
+            // One node then learns of the operation late.
+            if (hasLaggards && !action.isFault() && (trigger == Trigger.AT_ONCE || trigger == Trigger.IDLE)) {
+                draft.add(draft.step(trigger, step.delayMillis(), Action.LAGGING_NODE)
+                        .at(Target.BYSTANDER));
+                step = draft.step(Trigger.AT_ONCE, 1, action);
+            }
+            draft.add(step);
         }
     }
 }

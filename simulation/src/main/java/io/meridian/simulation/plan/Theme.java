@@ -8,9 +8,11 @@ import static io.meridian.simulation.plan.Action.BROKEN_LINKS;
 import static io.meridian.simulation.plan.Action.CHANGE_MEMBERS;
 import static io.meridian.simulation.plan.Action.CHANGE_SURVIVAL;
 import static io.meridian.simulation.plan.Action.CLOCK_SKEW;
+import static io.meridian.simulation.plan.Action.COMPACT_LOGS;
 import static io.meridian.simulation.plan.Action.CRASH;
 import static io.meridian.simulation.plan.Action.CREATE;
 import static io.meridian.simulation.plan.Action.DAMAGED_COLD_FILE;
+import static io.meridian.simulation.plan.Action.DAMAGED_INDEX;
 import static io.meridian.simulation.plan.Action.DAMAGED_REPLICA;
 import static io.meridian.simulation.plan.Action.DAMAGED_SLEEP_FILE;
 import static io.meridian.simulation.plan.Action.DELETE;
@@ -18,6 +20,8 @@ import static io.meridian.simulation.plan.Action.FAILED_SYNC;
 import static io.meridian.simulation.plan.Action.FAILOVER;
 import static io.meridian.simulation.plan.Action.FULL_DISK;
 import static io.meridian.simulation.plan.Action.LAGGING_LOG;
+import static io.meridian.simulation.plan.Action.LAGGING_NODE;
+import static io.meridian.simulation.plan.Action.LEADER_CHURN;
 import static io.meridian.simulation.plan.Action.LIMIT_REPLICAS;
 import static io.meridian.simulation.plan.Action.LOST_DISK;
 import static io.meridian.simulation.plan.Action.MEMORY_PRESSURE;
@@ -56,6 +60,9 @@ enum Theme {
             List.of(
                     PAUSED_LEADER,
                     PAUSED_LEADER,
+                    LEADER_CHURN,
+                    LEADER_CHURN,
+                    LEADER_CHURN,
                     CRASH,
                     STALL,
                     NODE_PARTITION,
@@ -72,6 +79,8 @@ enum Theme {
             List.of(
                     PARTIAL_PARTITION,
                     PARTIAL_PARTITION,
+                    LAGGING_NODE,
+                    LAGGING_NODE,
                     BROKEN_LINKS,
                     NODE_PARTITION,
                     CRASH,
@@ -82,7 +91,7 @@ enum Theme {
             List.of(Clients.BALANCED),
             List.of(List.of(1, 2), List.of(1, 3), List.of(1, 3), List.of(1, 4), List.of(1, 5), List.of(1, 3, 1))),
     STORAGE(
-            List.of(SLEEP, SLEEP, MOVE, BACK_UP_CLUSTER, CHANGE_MEMBERS, UPGRADE),
+            List.of(SLEEP, SLEEP, COMPACT_LOGS, MOVE, BACK_UP_CLUSTER, CHANGE_MEMBERS, UPGRADE),
             List.of(
                     BLACKOUT,
                     POWER_LOSS,
@@ -93,6 +102,7 @@ enum Theme {
                     MEMORY_PRESSURE,
                     MEMORY_PRESSURE,
                     DAMAGED_COLD_FILE,
+                    DAMAGED_INDEX,
                     DAMAGED_SLEEP_FILE,
                     DAMAGED_REPLICA),
             List.of(Clients.TYPES, Clients.TOPICS, Clients.SEARCH),
@@ -135,8 +145,8 @@ enum Theme {
             List.of(List.of(1, 1), List.of(1, 1), List.of(3))),
     TENANCY(
             List.of(FAILOVER, FAILOVER, DELETE, ROTATE, REVOKE_USER, REVOKE_PERSON, RELOCATE),
-            List.of(REGION_PARTITION, LAGGING_LOG, CRASH, SLOW_LINK, BROKEN_LINKS),
-            List.of(Clients.TENANTS),
+            List.of(REGION_PARTITION, LAGGING_LOG, LAGGING_NODE, CRASH, SLOW_LINK, BROKEN_LINKS),
+            List.of(Clients.TENANTS, Clients.USERS),
             List.of(List.of(1, 1), List.of(1, 1, 1)));
 
     // The lists are immutable. A duplicate is drawn twice as often.

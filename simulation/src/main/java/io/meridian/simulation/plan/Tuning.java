@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import io.meridian.engine.Threshold;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
 
 /**
  * The seed of the product's thresholds and settings, and of the habits of the clients and the operator. Each is drawn
@@ -13,6 +14,8 @@ import java.util.SplittableRandom;
  */
 public record Tuning(@JsonValue long seed) {
     public static final Tuning STANDARD = new Tuning(0);
+
+    private static final int REDRAWS_MAX = 4;
 
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public Tuning {}
@@ -33,6 +36,15 @@ public record Tuning(@JsonValue long seed) {
     /** True for one seed in this many, and never for the standard. */
     public boolean isRarely(String name, int seeds) {
         return !isStandard() && randomFor(name).nextInt(seeds) == 0;
+    }
+
+    /** A random number below the bound. Each tuning seldom draws a third of them, so that a client's calls differ. */
+    public int draw(String name, int bound, RandomGenerator random) {
+        int number = random.nextInt(bound);
+        for (int i = 0; i < REDRAWS_MAX && isRarely(name + " " + number, 3); i++) {
+            number = random.nextInt(bound);
+        }
+        return number;
     }
 
     /** A third of the thresholds stay standard. Most others are close to their smallest value. */

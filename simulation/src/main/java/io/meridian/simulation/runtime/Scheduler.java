@@ -67,7 +67,7 @@ public final class Scheduler {
     private volatile long steps;
     private volatile @Nullable Throwable failure;
 
-    /** How many static initializers the current thread is in. It cannot be unmounted then. */
+    /** How many static initializers and {@link #atomically} blocks the current thread is in. It stays mounted then. */
     int initializers;
 
     public Scheduler(long seed) {
@@ -293,6 +293,16 @@ public final class Scheduler {
         if (initializers == 0) {
             current().notBeforeNanos = nowNanos + nanos;
             unmount();
+        }
+    }
+
+    /** Runs the product's code for a check, without a switch to another thread. It must not block. */
+    public void atomically(Runnable check) {
+        initializers++;
+        try {
+            check.run();
+        } finally {
+            initializers--;
         }
     }
 

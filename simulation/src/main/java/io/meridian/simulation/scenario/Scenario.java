@@ -8,6 +8,7 @@ import io.meridian.simulation.check.DurabilityWatch;
 import io.meridian.simulation.check.History;
 import io.meridian.simulation.check.LostWrites;
 import io.meridian.simulation.check.MemberWatch;
+import io.meridian.simulation.check.RebalancerWatch;
 import io.meridian.simulation.check.ReplicaWatch;
 import io.meridian.simulation.check.Write;
 import io.meridian.simulation.check.WriteCheck;
@@ -42,6 +43,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,6 +75,7 @@ final class Scenario {
     private final Workload workload;
     private final Steps steps;
     private final MemberWatch members;
+    private final RebalancerWatch rebalancer;
     private final Recovery recovery;
     private final Replays replays;
     private final Map<Threshold, Integer> thresholds = new HashMap<>();
@@ -95,7 +98,8 @@ final class Scenario {
         this.owner = new Owner(cluster, history, databases);
         this.durability = new DurabilityWatch(cluster, history, owner::mayHaveDeleted);
         this.members = new MemberWatch(plan, cluster, history);
-        this.replicas = new ReplicaWatch(cluster, history, signals, durability, members);
+        this.replicas = new ReplicaWatch(plan, cluster, history, signals, durability, members);
+        this.rebalancer = new RebalancerWatch(plan, cluster, history);
         this.people = new People(cluster, history);
         this.workload = new Workload(plan, cluster, history, owner, signals);
         this.steps =
@@ -243,21 +247,10 @@ final class Scenario {
         timeline.add("the steps have ended");
         recovery.awaitHealth();
         if (plan.has(Action.REBALANCE)) {
-            members.requireReplacements();
+            rebalancer.requireReplacements();
             recovery.stopRebalancing();
         }
-        LostWrites lostWrites = LostWrites.NONE;
-        if (history.hasFailover()) {
-            // Before the replay, which repeats a lost revocation.
-            owner.requirePromises();
-            people.requirePromises();
-            checked()
-                    .forEach(database -> new WriteCheck(
-                                    history, database, workload.read(database).values())
-                            .requireConfirmedWrites());
-            lostWrites = replays.replayAll();
-            recovery.awaitHealth();
-        }
+        LostWrites lostWrites = history.hasFailover() ? replay() : LostWrites.NONE;
         members.requireSpread(databases.stream()
                 .filter(database -> database.exists() && owner.wantsSurvival(database))
                 .toList());
@@ -271,6 +264,25 @@ final class Scenario {
         cluster.machines().forEach(machine -> machine.disk().requireRenamesSynced());
     }
 
+    private LostWrites replay() {
+        // Before the replay, which repeats a lost revocation.
+        owner.requirePromises();
+        people.requirePromises();
+        Map<Database, List<String>> before = new LinkedHashMap<>();
+        checked()
+                .forEach(
+                        database -> before.put(database, workload.read(database).values()));
+        before.forEach((database, values) -> new WriteCheck(history, database, values).requireConfirmedWrites());
+        long replayNanos = scheduler.nowNanos();
+        LostWrites lostWrites = replays.replayAll();
+        recovery.awaitHealth();
+        before.keySet().retainAll(checked());
+        before.forEach((database, values) -> new WriteCheck(
+                        history, database, workload.read(database).values())
+                .requireHeldBack(values, replayNanos));
+        return lostWrites;
+    }
+
     /** The cluster remembers which nodes have been irreplaceable. */
     private void watchTopology() {
         while (!scheduler.harness().isKilled()) {
@@ -279,7 +291,7 @@ final class Scenario {
                     .filter(database -> database.exists()
                             && now.filter(known -> isSpared(database, known)).isEmpty())
                     .forEach(history::exposeToFailovers);
-            now.ifPresent(known -> members.requirePlacements(known, databases));
+            now.ifPresent(known -> rebalancer.requirePlacements(known, databases));
             scheduler.sleep(50);
         }
     }

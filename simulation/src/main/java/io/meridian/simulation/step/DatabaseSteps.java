@@ -104,14 +104,14 @@ final class DatabaseSteps {
     Effect rotate(Attempt attempt) {
         return onManaged(
                 attempt,
-                database -> new OldLogins(cluster, history, database, database.token())
+                database -> new OldLogins(cluster, history, database, database.token(), database.token())
                         .around(() -> effectOf(owner.rotate(attempt.node(), database))));
     }
 
     Effect revokeUser(Attempt attempt) {
         Database database = attempt.database();
         boolean deletes = cluster.tuning().oneOf("deletes users", List.of(true, false));
-        return switch (new OldLogins(cluster, history, database, Owner.guestOf(database))
+        return switch (new OldLogins(cluster, history, database, Owner.guestOf(database), "")
                 .around(() -> owner.revokeUser(attempt.node(), database, deletes))) {
             case OK, UNKNOWN -> Effect.DONE;
             case FAIL -> Effect.REFUSED;
@@ -121,7 +121,7 @@ final class DatabaseSteps {
     Effect delete(Attempt attempt) {
         return onManaged(
                 attempt,
-                database -> new OldLogins(cluster, history, database, database.token())
+                database -> new OldLogins(cluster, history, database, database.token(), database.token())
                         .around(() -> effectOf(owner.delete(attempt.node(), database))));
     }
 
@@ -268,6 +268,12 @@ final class DatabaseSteps {
                     Map.of("backup_id", backup.id()));
             if (isFinished(response)) {
                 compare.accept(backup);
+                // The later ones may share files with it.
+                var _ = owner.send(
+                        cluster.anyServing(),
+                        "DELETE",
+                        "delete-backup/" + database.uuid() + "/" + backup.id(),
+                        Map.of());
             } else if (!mayLackFiles && !(response.status() == 404 && !history.isUnbroken())) {
                 throw Invariant.RESTORES.violated(
                         "backup " + backup.id() + " of " + database + " is not restored: " + response);

@@ -209,18 +209,34 @@ final class Faults {
         armColdValues(node);
         // With luck, a snapshot links the files meanwhile.
         scheduler.sleep(600 + attempt.step().millis());
+        // A saved file has two links, of which either may be lost.
+        String folder = cluster.tuning().oneOf("damaged links", List.of(".+", ".+", "[^/]+/cold", ".+/snapshot_\\d+"));
+        return damageFiles(
+                attempt,
+                node,
+                Pattern.compile("store/groups/" + folder + "/cold-\\p{XDigit}+"),
+                Pattern.compile("store/groups/[^/]+/cold/cold-\\p{XDigit}+"));
+    }
+
+    /** Any node can do without them, because an index is derived from the keys. */
+    Effect damageIndexes(Attempt attempt) {
+        Pattern files = Pattern.compile(".+/\\d+-\\p{XDigit}{32}/" + attempt.oneOf(List.of(".+", "_.+", "segments.+")));
+        return damageFiles(attempt, attempt.target(), files, files);
+    }
+
+    /** @param oneLinkEach matches each file once, since flipping a bit twice would repair it */
+    private Effect damageFiles(Attempt attempt, Machine node, Pattern files, Pattern oneLinkEach) {
         if (!node.isServing()) {
             return Effect.NONE;
         }
-        ColdDamage kind = attempt.oneOf(List.of(ColdDamage.values()));
+        FileDamage kind = attempt.oneOf(List.of(FileDamage.values()));
         boolean isStopped = attempt.random().nextBoolean();
         if (isStopped) {
             node.hold();
         }
-        Pattern files = Pattern.compile("store/groups/.+/cold-\\p{XDigit}+");
         List<Path> damaged = switch (kind) {
             case ZEROED -> node.disk().overwrite(files);
-            case ONE_BIT -> node.disk().damage(Pattern.compile("store/groups/[^/]+/cold/cold-\\p{XDigit}+"));
+            case ONE_BIT -> node.disk().damage(oneLinkEach);
             case MISSING -> node.disk().delete(files);
             case EMPTY -> node.disk().truncate(files, 0);
             case CUT_SHORT -> node.disk().truncate(files, 5);
@@ -230,7 +246,7 @@ final class Faults {
         return damaged.isEmpty() ? Effect.NONE : effect;
     }
 
-    private enum ColdDamage {
+    private enum FileDamage {
         ZEROED,
         ONE_BIT,
         MISSING,
@@ -480,16 +496,35 @@ final class Faults {
                         .noneMatch(voter -> topology.node(voter).region().name().equals(node.region())))
                 .toList();
         announce(attempt, lagging + " get no entries of group " + group.id());
-        Duration time = Duration.ofMillis(attempt.step().millis());
-        for (Machine node : lagging) {
-            Store store = node.node().orElseThrow().serving().store();
-            scheduler.spawn(
-                    node.process().orElseThrow(),
-                    "fault",
-                    () -> store.replica(group.id().toString())
-                            .ifPresent(replica -> replica.members().freezeLog(time)));
-        }
+        lagging.forEach(node -> freezeLog(attempt, node, group));
         return lagging.isEmpty() ? Effect.NONE : lastUntil(attempt, () -> {});
+    }
+
+    Effect holdBackNode(Attempt attempt) {
+        Machine node = attempt.target();
+        boolean isOfAll = attempt.random().nextBoolean();
+        List<Group> groups = cluster.topology().stream()
+                .flatMap(known -> known.groups().stream())
+                .filter(group -> group.voters().size() > 2 || !group.isVoter(new NodeId(node.name())))
+                .filter(_ -> node.isServing() && (isOfAll || attempt.random().nextBoolean()))
+                .toList();
+        announce(
+                attempt,
+                node + " gets no entries of " + groups.stream().map(Group::id).toList(),
+                node.region());
+        groups.forEach(group -> freezeLog(attempt, node, group));
+        return groups.isEmpty() ? Effect.NONE : lastUntil(attempt, () -> {});
+    }
+
+    private void freezeLog(Attempt attempt, Machine node, Group group) {
+        Store store = node.node().orElseThrow().serving().store();
+        Duration time = Duration.ofMillis(attempt.step().millis());
+        scheduler.spawn(
+                node.process().orElseThrow(),
+                "fault",
+                () -> store.replica(group.id().toString())
+                        .filter(replica -> !replica.isLeader())
+                        .ifPresent(replica -> replica.members().freezeLog(time)));
     }
 
     Effect skewClock(Attempt attempt) {

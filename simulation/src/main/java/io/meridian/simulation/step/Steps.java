@@ -95,7 +95,7 @@ public final class Steps {
         this.replicas = parts.replicas();
         this.signals = parts.signals();
         this.databases = parts.databases();
-        this.activities = new Activities(scheduler);
+        this.activities = history.activities();
         // A restore needs all machines.
         this.faults = new Faults(cluster, plan.leavesNodeBroken() && !plan.has(Action.RESTORE_CLUSTER));
         this.topology = new TopologySteps(cluster, parts.admin(), signals, activities);
@@ -324,6 +324,7 @@ public final class Steps {
             case RESTORE_DATABASE -> managed.restore(attempt);
             case EXPORT -> exports.perform(attempt);
             case SLEEP -> managed.sleep(attempt);
+            case COMPACT_LOGS -> topology.compactLogs();
             case CREATE -> managed.create(attempt);
             case ROTATE -> managed.rotate(attempt);
             case REVOKE_USER -> managed.revokeUser(attempt);
@@ -357,6 +358,7 @@ public final class Steps {
             case COLD_VALUES -> faults.forceValuesCold(attempt);
             case LOST_VALUE -> new LostValueStep(cluster, attempt).perform();
             case DAMAGED_REPLICA -> faults.damageReplicas(attempt);
+            case DAMAGED_INDEX -> faults.damageIndexes(attempt);
             case DAMAGED_COLD_FILE -> faults.damageColdFiles(attempt);
             case DAMAGED_SLEEP_FILE -> faults.damageSleepFile(attempt, admin);
             case NODE_PARTITION -> faults.partitionNode(attempt);
@@ -366,6 +368,10 @@ public final class Steps {
             case REGION_OUTAGE -> new OutageStep(plan, cluster, activities, faults).perform(attempt);
             case SLOW_LINK -> faults.slowDownLink(attempt);
             case LAGGING_LOG -> faults.holdBackLog(attempt);
+            case LAGGING_NODE -> faults.holdBackNode(attempt);
+            case LEADER_CHURN ->
+                new LeaderChurnStep(cluster, admin, faults)
+                        .perform(attempt, () -> leaderOf(attempt.database()).map(cluster::machine));
             case CLOCK_SKEW -> faults.skewClock(attempt);
             case STALL -> faults.stall(attempt);
             case STUTTER -> faults.stutter(attempt);

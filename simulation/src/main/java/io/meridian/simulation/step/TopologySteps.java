@@ -15,6 +15,7 @@ import io.meridian.simulation.cluster.Signals;
 import io.meridian.simulation.operator.Admin;
 import io.meridian.simulation.plan.Action;
 import io.meridian.simulation.plan.Trigger;
+import io.meridian.store.Store;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -130,6 +131,8 @@ final class TopologySteps {
         for (Machine machine : machines) {
             cluster.timeline().add("the operator upgrades " + machine);
             machine.shutDownAndHold();
+            // The operator may still roll back, so a node that is down must hold the level too.
+            cluster.scheduler().sleep(attempt.oneOf(List.of(0, 2_000)));
             cluster.configuration().upgrade(machine);
             machine.release();
             if (!cluster.isOperatorHasty()) {
@@ -153,6 +156,9 @@ final class TopologySteps {
             Machine added = cluster.addMachine(region);
             added.enable();
             require("add-node name=" + added + " region=" + region + " peer=" + added.peerAddress());
+            if (i == 0 && cluster.tuning().isRarely("pinned node", 3)) {
+                require("rebalance pin=" + added);
+            }
         }
     }
 
@@ -171,6 +177,22 @@ final class TopologySteps {
                 .await(() -> admin.run(cluster.anyServing(), command, PATIENCE).isDone(), Duration.ofMinutes(1))) {
             throw Invariant.LIVENESS.violated("a new cluster cannot " + command);
         }
+    }
+
+    /** A snapshot compacts the log up to the previous one. A newcomer then needs a snapshot, as in any old cluster. */
+    Effect compactLogs() {
+        for (int snapshots = 0; snapshots < 2; snapshots++) {
+            for (Machine node : cluster.serving()) {
+                Store store = node.node().orElseThrow().serving().store();
+                cluster.scheduler()
+                        .spawn(
+                                node.process().orElseThrow(),
+                                "snapshots",
+                                () -> store.replicas().forEach(replica -> replica.snapshot(_ -> {})));
+            }
+            cluster.scheduler().sleep(300);
+        }
+        return Effect.DONE;
     }
 
     Effect rebalance(Attempt attempt) {
@@ -193,6 +215,14 @@ final class TopologySteps {
             return exchangeNodes(
                     attempt,
                     neighbours.size() > 2 && attempt.random().nextBoolean() ? neighbours.subList(0, 2) : List.of(node));
+        }
+        if (!cluster.tuning().isStandard() && attempt.step().choice() % 5 == 0) {
+            return cluster.groupOf(attempt.database())
+                    .map(group -> setVoters(
+                            attempt,
+                            group,
+                            cluster.serving().stream().filter(cluster::isMember).limit(5)))
+                    .orElse(Effect.NONE);
         }
         return switch (attempt.random().nextInt(neighbours.size() > 1 ? 8 : 4)) {
             case 0, 1 -> addNode(attempt, node.region(), attempt.random().nextBoolean());

@@ -45,7 +45,7 @@ record Balancer(Cluster cluster, History history, Database database, SplittableR
 
     private Session open(Machine node, Level level) throws ConnectException {
         return random.nextInt(4) == 0
-                ? Session.overRest(cluster, history, database, node, level, TIMEOUT)
+                ? Session.overRest(cluster, history, database, node, level, TIMEOUT, database.token())
                 : new Session(cluster, history, database, node, level, TIMEOUT);
     }
 }

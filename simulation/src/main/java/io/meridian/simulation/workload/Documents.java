@@ -10,13 +10,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** The client of a search index over tags, numbers and vectors. */
 final class Documents {
     private static final String INDEX = "documents";
     private static final int KEYS = 40;
 
-    private static final String CREATE = "FT.CREATE " + INDEX + " PREFIX 1 doc: SCHEMA v TAG n NUMERIC"
+    private static final String CREATE = "FT.CREATE " + INDEX + " PREFIX 1 doc: SCHEMA v TAG t TAG n NUMERIC"
             + " e VECTOR HNSW 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2";
 
     /** Any eight printable characters are two floats. */
@@ -24,9 +26,15 @@ final class Documents {
             redis.call('INCR', 'document-writes')
             for i = ARGV[2], ARGV[3] do
               local e = string.char(48 + i, 48, 48 + i, 65, 48, 48, 48 + #ARGV[1] * i % 64, 65)
-              redis.call('HSET', 'doc:' .. i, 'v', ARGV[1], 'n', i, 'e', e)
+              redis.call('HSET', 'doc:' .. i, 'v', ARGV[1], 't', 'x', 'n', i, 'e', e)
             end
             return 0""";
+
+    /** Runs a command on each document of a range. */
+    private static final String ON_EACH = """
+        redis.call('INCR', 'document-writes')
+        for i = ARGV[1], ARGV[2] do redis.call(ARGV[3], 'doc:' .. i, unpack(ARGV, 4)) end
+        return 0""";
 
     private static final String RENAME =
             "redis.call('INCR', 'document-writes') return redis.pcall('RENAME', KEYS[1], KEYS[2])";
@@ -35,13 +43,17 @@ final class Documents {
     private static final String READ_ALL = """
             local found = {redis.call('GET', 'document-writes') or ''}
             for i = 0, %d do
-              local v = redis.call('HGET', 'doc:' .. i, 'v')
+              local v = redis.call('HGET', 'doc:' .. i, ARGV[1]) and redis.call('HGET', 'doc:' .. i, 'v')
               found[#found + 1] = v and 'doc:' .. i .. v or nil
             end
             return found""".formatted(KEYS);
 
-    /** Each finds every document. */
-    private static final List<String> QUERIES = List.of("*", "@n:[0 1000]", "*=>[KNN 100 @e $e EF_RUNTIME 200]");
+    /** Finds the documents whose field {@code t} has not expired. */
+    private static final String TAGGED = "@t:{x}";
+
+    /** The others find every document. */
+    private static final List<String> QUERIES =
+            List.of(TAGGED, "*", "@n:[0 1000]", "*=>[KNN 100 @e $e EF_RUNTIME 200]");
 
     private Documents() {}
 
@@ -50,12 +62,20 @@ final class Documents {
         int first = random.nextInt(KEYS);
         int last = random.nextBoolean() ? first : random.nextInt(first, KEYS);
         String key = "doc:" + first;
-        switch (random.nextInt(24)) {
+        int millis = random.nextInt(1, 2_000);
+        Consumer<String> onEach = command -> session.call(Stream.concat(
+                        Stream.of("EVAL", ON_EACH, "1", key),
+                        Stream.of((first + " " + last + " " + command).split(" ", -1)))
+                .toArray(String[]::new));
+        switch (session.draw("call of an index", 26, random)) {
             case 0 -> session.call("FT.DROPINDEX", INDEX);
             case 1 -> session.call("EVAL", RENAME, "2", key, "doc:" + random.nextInt(KEYS));
-            case 2, 3 -> session.call("PEXPIRE", key, Integer.toString(random.nextInt(1, 2_000)));
-            case 4, 5 -> session.call("DEL", key, "doc:" + last);
-            case 6, 7, 8, 9, 10, 11, 12 ->
+            case 2, 3 -> onEach.accept("PEXPIRE " + millis);
+            case 4, 5 -> onEach.accept("PERSIST");
+            case 6 -> onEach.accept("HPEXPIRE " + millis + " FIELDS 1 t");
+            case 7 -> onEach.accept("HPERSIST FIELDS 1 t");
+            case 8, 9 -> session.call("DEL", key, "doc:" + last);
+            case 10, 11, 12, 13, 14 ->
                 session.call(
                         "EVAL", WRITE, "1", key, history.nextValue(), Integer.toString(first), Integer.toString(last));
             default -> compare(session, QUERIES.get(random.nextInt(QUERIES.size())));
@@ -69,7 +89,7 @@ final class Documents {
 
     /** Searches between two reads of the keys; returns false if those differ, or if anything was refused. */
     private static boolean compare(Session session, String query) {
-        Optional<List<?>> before = read(session);
+        Optional<List<?>> before = read(session, query);
         if (before.isEmpty()) {
             return false;
         }
@@ -81,7 +101,7 @@ final class Documents {
             }
             return false;
         }
-        if (!read(session).equals(before)) {
+        if (!read(session, query).equals(before)) {
             return false;
         }
         Set<Object> found = new HashSet<>();
@@ -95,8 +115,9 @@ final class Documents {
         return true;
     }
 
-    private static Optional<List<?>> read(Session session) {
-        return session.call("EVAL_RO", READ_ALL, "1", "doc:0") instanceof Answer.Value(List<?> values)
+    private static Optional<List<?>> read(Session session, String query) {
+        return session.call("EVAL_RO", READ_ALL, "1", "doc:0", query.equals(TAGGED) ? "t" : "v")
+                        instanceof Answer.Value(List<?> values)
                 ? Optional.of(values)
                 : Optional.empty();
     }

@@ -60,7 +60,7 @@ final class Expiries {
     /** Makes one call. */
     static void use(Session session, SplittableRandom random) {
         if (random.nextBoolean()) {
-            String change = CHANGES.get(random.nextInt(CHANGES.size()));
+            String change = CHANGES.get(session.draw("change of a TTL", CHANGES.size(), random));
             int millis = random.nextInt(100, random.nextBoolean() ? 3_000 : 20_000);
             var _ = session.call(
                     "EVAL",

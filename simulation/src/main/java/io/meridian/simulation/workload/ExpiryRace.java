@@ -33,6 +33,7 @@ record ExpiryRace(Cluster cluster, History history, Database database, Splittabl
                 ? Level.LINEARIZABLE
                 : List.of(Level.SESSION, Level.SESSION, Level.REGION, Level.BOUNDED)
                         .get(random.nextInt(4));
+        String value = history.nextValue();
         int breaks = history.breaksNanos().size();
         try (Session writer = open(Level.SESSION);
                 Session one = open(level);
@@ -40,7 +41,7 @@ record ExpiryRace(Cluster cluster, History history, Database database, Splittabl
             long sentNanos = scheduler.nowNanos();
             // The sessions must not miss the key because it has not arrived yet.
             if (!Stream.of(writer, one, other).allMatch(Session::isHealthy)
-                    || !(writer.call("SET", key, "held", "PX", Integer.toString(TTL_MILLIS)) instanceof Answer.Value)
+                    || !(writer.call("SET", key, value, "PX", Integer.toString(TTL_MILLIS)) instanceof Answer.Value)
                     || !handOver(writer, one)) {
                 return;
             }
@@ -56,6 +57,9 @@ record ExpiryRace(Cluster cluster, History history, Database database, Splittabl
             for (int i = 0; i < READS_MAX && answer instanceof Answer.Value; i++) {
                 scheduler.sleep(1 + i / 4);
                 answer = one.get(key, random);
+            }
+            if (answer instanceof Answer.Nil && one.keepsTtls() && history.isUnbroken()) {
+                history.reads().requireExpired(value, TTL_MILLIS);
             }
             for (Session next : List.of(other, one, other)) {
                 if (answer instanceof Answer.Nil && (next.equals(one) || handOver(one, other))) {

@@ -10,11 +10,18 @@ import io.meridian.simulation.runtime.Scheduler;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Logs in at every node before a revocation, and goes on right after it, when some nodes have yet to hear of it. */
-public record OldLogins(Cluster cluster, History history, Database database, String login) {
+/**
+ * Logs in at every node before a revocation, and goes on right after it, when some nodes have yet to hear of it.
+ *
+ * @param login the arguments of AUTH; empty to use only REST
+ * @param token for REST; empty to use only RESP
+ */
+public record OldLogins(Cluster cluster, History history, Database database, String login, String token) {
+    private static final int CALLS_MAX = 3;
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /** Runs the revocation, and returns its result once the clients have had their answers. */
@@ -32,23 +39,29 @@ public record OldLogins(Cluster cluster, History history, Database database, Str
     }
 
     private void use(Machine node, CompletableFuture<Boolean> revoked) {
-        Scheduler scheduler = cluster.scheduler();
-        try (Session session = new Session(cluster, history, database, node, Level.LINEARIZABLE, TIMEOUT, login)) {
+        SplittableRandom random = cluster.scheduler().random();
+        boolean isOverRest = login.isEmpty() || (!token.isEmpty() && random.nextInt(3) == 0);
+        try (Session session = isOverRest
+                ? Session.overRest(cluster, history, database, node, Level.LINEARIZABLE, TIMEOUT, token)
+                : new Session(cluster, history, database, node, Level.LINEARIZABLE, TIMEOUT, login)) {
+            boolean isLoggedIn = session.isHealthy();
             var _ = revoked.join();
-            String key = Database.KEYS.get(scheduler.random().nextInt(Database.KEYS.size()));
-            if (session.isHealthy()) {
-                switch (scheduler.random().nextInt(4)) {
+            for (int i = 0; i < CALLS_MAX && isLoggedIn; i++) {
+                String key = Database.KEYS.get(random.nextInt(Database.KEYS.size()));
+                int call = random.nextInt(isOverRest ? 3 : 4);
+                switch (call) {
                     case 0 -> {
                         var _ = session.read(key);
                     }
-                    case 1 -> session.appendToAll(Database.MAIN_KEYS);
-                    default -> session.append(key, scheduler.random().nextBoolean());
+                    case 1, 2 -> session.append(key, call == 1);
+                    default -> session.appendToAll(Database.MAIN_KEYS);
                 }
+                isLoggedIn = call < 3 && session.isAnswered();
             }
         } catch (ConnectException _) {
             // The node has just gone down.
         } catch (RuntimeException violation) {
-            scheduler.fail(violation);
+            cluster.scheduler().fail(violation);
         }
     }
 }

@@ -65,7 +65,7 @@ final class Publisher {
         long callNanos = scheduler.nowNanos();
         Receiver.Answers answers =
                 random.nextBoolean() ? Receiver.Answers.SLOWLY : ANSWERS.get(random.nextInt(ANSWERS.size()));
-        boolean isOrdered = answers == Receiver.Answers.SLOWLY && random.nextInt(3) == 0;
+        boolean isOrdered = answers != Receiver.Answers.AFTER_A_TIMEOUT && random.nextInt(6) == 0;
         int delay = isOrdered ? 0 : random.nextInt(4);
         List<String> headers = new ArrayList<>(List.of("Upstash-Retry-Delay: 1000", "Upstash-Timeout: 2s"));
 
@@ -73,11 +73,20 @@ final class Publisher {
             headers.add("Upstash-Delay: " + delay + "s");
         }
         String url = receiver.url(answers);
-        // These must be refused, or never be sent.
         switch (random.nextInt(30)) {
+            // These must be refused, or never be sent.
             case 0, 1 -> url = receiver.forbiddenUrl();
             case 2 -> headers.add("Upstash-Callback: " + receiver.forbiddenUrl());
             case 3 -> headers.add("Upstash-Failure-Callback: " + receiver.forbiddenUrl());
+            // A message waits for these, or holds others back.
+            case 4, 5, 6 -> headers.add("Upstash-Callback: " + receiver.url(Receiver.Answers.AT_ONCE));
+            case 7, 8, 9 -> headers.add("Upstash-Failure-Callback: " + receiver.url(Receiver.Answers.AT_ONCE));
+            case 10, 11, 12, 13 -> {
+                if (!isOrdered) {
+                    headers.addAll(
+                            List.of("Upstash-Flow-Control-Key: few", "Upstash-Flow-Control-Value: parallelism=2"));
+                }
+            }
             default -> {}
         }
         if (answers.isDoomed() || !url.equals(receiver.url(answers))) {

@@ -6,6 +6,7 @@ import io.meridian.simulation.check.Write;
 import io.meridian.simulation.client.HttpMessage;
 import io.meridian.simulation.cluster.Cluster;
 import io.meridian.simulation.cluster.Configuration;
+import io.meridian.simulation.cluster.Edge;
 import io.meridian.simulation.cluster.Invariant;
 import io.meridian.simulation.cluster.Machine;
 import io.meridian.simulation.network.BlockingSocket;
@@ -14,7 +15,6 @@ import io.meridian.simulation.runtime.Scheduler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -26,7 +26,6 @@ import java.util.stream.Collectors;
 
 /** The destination of all messages of the queue, and the addresses on the simulated network to which none may go. */
 final class Receiver {
-    private static final int FORBIDDEN_PORT = Configuration.RECEIVER_PORT + 1;
 
     /** How it answers the attempts of a message. */
     enum Answers {
@@ -66,32 +65,47 @@ final class Receiver {
                 + answers;
     }
 
-    /** Another port of the receiver, its port on a node or on the sender itself, and a node's own port. */
-    private List<InetSocketAddress> forbidden() {
-        Machine node = cluster.machines().getFirst();
-        return List.of(
-                new InetSocketAddress(cluster.harnessHost().address(), FORBIDDEN_PORT),
-                node.address(Configuration.RECEIVER_PORT),
-                new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), Configuration.RECEIVER_PORT),
-                node.address(Machine.ADMIN_PORT));
+    /** Most lie just outside the rules. Like all addresses here, they exist only in the simulated network. */
+    String forbiddenUrl() {
+        List<Machine> nodes = cluster.initialMachines();
+        String node = nodes.get(scheduler.random().nextInt(nodes.size()))
+                .host()
+                .address()
+                .getHostAddress();
+        String own = cluster.harnessHost().address().getHostAddress();
+        int port = Configuration.RECEIVER_PORT;
+        List<String> all = List.of(
+                own + ":" + (port + 1),
+                own + ":" + (port - 1),
+                node + ":" + port,
+                node + ":" + Machine.ADMIN_PORT,
+                "[::ffff:" + node + "]:" + Machine.ADMIN_PORT,
+                "[::ffff:" + node + "]:" + port,
+                "[64:ff9b::" + node + "]:" + port,
+                "10.0.1.1:" + Machine.ADMIN_PORT,
+                "127.0.0.1:" + port,
+                "0.0.0.0:" + port,
+                "[::1]:" + port,
+                "192.168.0.1:" + port,
+                "172.31.0.1:" + port);
+        return "http://" + all.get(scheduler.random().nextInt(all.size())) + "/";
     }
 
-    String forbiddenUrl() {
-        InetSocketAddress address =
-                forbidden().get(scheduler.random().nextInt(forbidden().size()));
-        String host = address.getAddress().getHostAddress();
-        return "http://" + (scheduler.random().nextInt(4) == 0 ? "[::ffff:" + host + "]" : host) + ":"
-                + address.getPort() + "/";
+    /** A rule opens the admin port of the machines that are no members. */
+    private boolean isAllowed(InetSocketAddress address) {
+        return address.getPort() == Machine.PEER_PORT
+                || address.equals(new InetSocketAddress(cluster.harnessHost().address(), Configuration.RECEIVER_PORT))
+                || cluster.machines().stream()
+                        .anyMatch(node -> address.equals(node.address(Machine.ADMIN_PORT)) && !cluster.isMember(node));
     }
 
     void start() {
         cluster.network().onConnect(address -> {
+            String process = scheduler.currentProcess().name();
             if (!scheduler.currentProcess().equals(scheduler.harness())
-                    && forbidden().contains(address)
-                    && (address.getPort() != Machine.ADMIN_PORT
-                            || cluster.isMember(cluster.machines().getFirst()))) {
-                scheduler.fail(
-                        Invariant.DELIVERIES.violated(scheduler.currentProcess().name() + " connects to " + address));
+                    && !process.equals(Edge.NAME)
+                    && !isAllowed(address)) {
+                scheduler.fail(Invariant.DELIVERIES.violated(process + " connects to " + address));
             }
         });
         scheduler.spawn(scheduler.harness(), "receiver", () -> {

@@ -20,6 +20,7 @@ import io.meridian.simulation.cluster.Database;
 import io.meridian.simulation.cluster.Invariant;
 import io.meridian.simulation.cluster.Machine;
 import io.meridian.simulation.plan.Clients;
+import io.meridian.simulation.plan.Tuning;
 import io.meridian.simulation.runtime.Scheduler;
 import java.net.ConnectException;
 import java.time.Duration;
@@ -29,6 +30,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +40,7 @@ import java.util.stream.Stream;
 
 /** A Redis client's connection to one database at one node, which records its calls in the history. */
 final class Session implements AutoCloseable {
+    private final Cluster cluster;
     private final Scheduler scheduler;
     private final History history;
     private final Database database;
@@ -46,8 +49,7 @@ final class Session implements AutoCloseable {
     private final int number;
     private final Level level;
     private final String login;
-    private final boolean mayEvict;
-    private final boolean hasRightClocks;
+
     private final List<String> written = new ArrayList<>();
     private Answer last = new Answer.Value("OK");
 
@@ -92,8 +94,7 @@ final class Session implements AutoCloseable {
             String login,
             CommandClient client) {
         this.login = login;
-        this.mayEvict = cluster.configuration().evicts();
-        this.hasRightClocks = cluster.configuration().hasRightClocks();
+        this.cluster = cluster;
         this.scheduler = cluster.scheduler();
         this.history = history;
         this.database = database;
@@ -103,19 +104,29 @@ final class Session implements AutoCloseable {
         this.client = client;
     }
 
-    /** A session for a single command. */
+    /** A session whose commands are separate requests. */
     static Session overRest(
-            Cluster cluster, History history, Database database, Machine node, Level level, Duration timeout) {
-        List<String> headers =
-                List.of("Authorization: Bearer " + database.token(), "Meridian-Consistency: " + level.setting());
+            Cluster cluster,
+            History history,
+            Database database,
+            Machine node,
+            Level level,
+            Duration timeout,
+            String token) {
+        List<String> headers = List.of("Authorization: Bearer " + token, "Meridian-Consistency: " + level.setting());
         return new Session(
                 cluster,
                 history,
                 database,
                 node,
                 level,
-                database.token(),
+                token,
                 new RestClient(new Http(cluster.network()), node.address(Machine.REST_PORT), headers, timeout));
+    }
+
+    /** See {@link Tuning#draw}. */
+    int draw(String name, int bound, SplittableRandom random) {
+        return cluster.tuning().draw(name, bound, random);
     }
 
     Answer call(String... words) {
@@ -131,6 +142,11 @@ final class Session implements AutoCloseable {
     /** Whether the last command has succeeded. */
     boolean isHealthy() {
         return last instanceof Answer.Value;
+    }
+
+    /** Whether the node has answered the last command. */
+    boolean isAnswered() {
+        return !(last instanceof Answer.Lost);
     }
 
     /** Like a real client, the session continues after a temporary refusal. */
@@ -183,11 +199,13 @@ final class Session implements AutoCloseable {
 
     /** Whether a key with a TTL must last until then. */
     boolean keepsTtls() {
-        return !mayEvict && hasRightClocks && history.breaksNanos().isEmpty();
+        return !mayEvict()
+                && cluster.configuration().hasRightClocks()
+                && history.breaksNanos().isEmpty();
     }
 
     boolean mayEvict() {
-        return mayEvict;
+        return cluster.configuration().evicts();
     }
 
     /** Appends a new value to each list in one transaction. */
@@ -218,7 +236,7 @@ final class Session implements AutoCloseable {
     /**
      * Appends to a list, publishes messages and adds records, in one transaction.
      *
-     * <p>Sometimes one more message or record must be refused, and then nothing may be applied.
+     * <p>Sometimes one more command is malformed or must be refused, and then nothing may be applied.
      */
     void appendWithMessage(Receiver receiver, SplittableRandom random) {
         Map<String, Clients> kinds = new LinkedHashMap<>();
@@ -241,9 +259,15 @@ final class Session implements AutoCloseable {
                         });
             }
         }
-        switch (random.nextInt(8)) {
+        switch (random.nextInt(16)) {
             case 0 -> commands.add(List.of("QUEUE.PUBLISH", "no-such-url-group", "refused"));
             case 1 -> commands.add(List.of("TOPIC.ADD", Database.TOPIC, "refused", "PARTITION", "7"));
+            case 2 ->
+                commands.add(
+                        List.of("QUEUE.PUBLISH", receiver.url(Receiver.Answers.AT_ONCE), "refused", "RETRIES", "x"));
+            case 3 -> commands.add(List.of("TOPIC.ADD", Database.TOPIC, "refused", "PARTITION", "x"));
+            case 4 -> commands.add(List.of("QUEUE.PUBLISH", receiver.forbiddenUrl(), "refused"));
+            case 5 -> commands.add(List.of("SET", "probe", "refused", "EX", "x"));
             default -> {}
         }
         isReady = false;
@@ -282,11 +306,9 @@ final class Session implements AutoCloseable {
 
     private void record(Clients kind, String key, String value, long callNanos) {
         written.add(value);
-        if (history.isRevoked(login, callNanos)) {
-            history.addUnauthorized(value);
-            if (isHealthy() && !history.hasFailover()) {
-                throw Invariant.REVOCATIONS.violated(this + " accepts " + value + " from the revoked login " + login);
-            }
+        history.addLogin(value, login);
+        if (isHealthy() && history.isRevoked(login, callNanos) && !history.hasFailover()) {
+            throw Invariant.REVOCATIONS.violated(this + " accepts " + value + " from the revoked login " + login);
         }
         history.add(new Write(
                 database,
@@ -324,31 +346,47 @@ final class Session implements AutoCloseable {
         };
     }
 
-    /** Appends several values without waiting for their replies, so that they are in flight in different batches. */
-    void appendInPipeline(String key, SplittableRandom random) {
+    /** Appends and reads without waiting for the replies, so that the commands are in flight on different paths. */
+    void pipeline(String key, SplittableRandom random) {
         if (!(client instanceof RespClient connection)) {
             return;
         }
-        record Sent(String value, long nanos, Recorder.Pending pending) {}
+        record Sent(Optional<String> value, long nanos, Recorder.Pending pending) {}
         List<Sent> all = new ArrayList<>();
-        long gapNanos = TimeUnit.MILLISECONDS.toNanos(List.of(1, 5, 40).get(random.nextInt(3)));
-        for (int left = random.nextInt(2, 7); left > 0; left--) {
-            String value = history.nextValue();
-            all.add(new Sent(value, scheduler.nowNanos(), begin(new Call.Append(value), key, Level.LINEARIZABLE)));
-            connection.send("RPUSH", key, value);
+        long gapNanos = TimeUnit.MILLISECONDS.toNanos(List.of(1, 5, 40, 120).get(random.nextInt(4)));
+        int callsPerWrite = List.of(1, 2, 5).get(random.nextInt(3));
+        for (int left = random.nextInt(2, 9); left > 0; left--) {
+            if (all.isEmpty() || random.nextInt(callsPerWrite) == 0) {
+                String value = history.nextValue();
+                all.add(new Sent(
+                        Optional.of(value),
+                        scheduler.nowNanos(),
+                        begin(new Call.Append(value), key, Level.LINEARIZABLE)));
+                connection.send("RPUSH", key, value);
+            } else {
+                all.add(new Sent(Optional.empty(), scheduler.nowNanos(), begin(new Call.ReadList(), key, level)));
+                // A script is a long read, which runs on another thread.
+                connection.send(
+                        random.nextInt(4) == 0
+                                ? new String[] {"EVAL_RO", "return redis.call('LRANGE', KEYS[1], 0, -1)", "1", key}
+                                : new String[] {"LRANGE", key, "0", "-1"});
+            }
             scheduler.delay(random.nextLong(gapNanos));
         }
-        long previous = 0;
+        List<Long> lengths = new ArrayList<>(List.of(0L));
         for (Sent sent : all) {
             last = last instanceof Answer.Lost ? last : connection.receive();
-            record(Clients.KEYS, key, sent.value(), sent.nanos());
-            var _ = complete(sent.pending(), length -> new Result.Count((Long) length));
-            if (last instanceof Answer.Value(Long length)) {
-                if (length <= previous && history.cutNanos(database) == Long.MAX_VALUE) {
+            sent.value().ifPresent(value -> record(Clients.KEYS, key, value, sent.nanos()));
+            var _ = complete(
+                    sent.pending(),
+                    reply -> reply instanceof Long length ? new Result.Count(length) : elementsOf(reply));
+            if (last instanceof Answer.Value(Object reply)) {
+                long lengthMin = lengths.getLast() + (sent.value().isPresent() ? 1 : 0);
+                lengths.add(reply instanceof Long length ? length : (long) ((List<?>) reply).size());
+                if (lengths.getLast() < lengthMin && history.cutNanos(database) == Long.MAX_VALUE) {
                     throw Invariant.CONSISTENCY.violated(
-                            this + " applies " + sent.value() + " before an earlier write of its pipeline");
+                            this + " runs a pipeline out of order: " + key + " has the lengths " + lengths);
                 }
-                previous = length;
             }
         }
     }
@@ -363,11 +401,13 @@ final class Session implements AutoCloseable {
     Operation read(String key) {
         Recorder.Pending pending = begin(new Call.ReadList(), key, level);
         boolean isRevoked = history.isRevoked(login, scheduler.nowNanos());
-        if (call("LRANGE", key, "0", "-1") instanceof Answer.Value
-                && isRevoked
-                && level == Level.LINEARIZABLE
-                && !history.hasFailover()) {
-            throw Invariant.REVOCATIONS.violated(this + " answers a linearizable read of the revoked login " + login);
+        Runnable check = Database.MAIN_KEYS.contains(key) ? history.reads().beginRead(node, database, level) : () -> {};
+        if (call("LRANGE", key, "0", "-1") instanceof Answer.Value) {
+            check.run();
+            if (isRevoked && level == Level.LINEARIZABLE && !history.hasFailover()) {
+                throw Invariant.REVOCATIONS.violated(
+                        this + " answers a linearizable read of the revoked login " + login);
+            }
         }
         return complete(pending, Session::elementsOf);
     }

@@ -5,6 +5,7 @@ import io.meridian.chaos.client.Answer;
 import io.meridian.chaos.history.Level;
 import io.meridian.chaos.history.Outcome;
 import io.meridian.simulation.check.History;
+import io.meridian.simulation.client.Http;
 import io.meridian.simulation.cluster.Cluster;
 import io.meridian.simulation.cluster.Database;
 import io.meridian.simulation.cluster.Invariant;
@@ -15,8 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
 
-/** An owner who creates short-lived databases at any node, writes to each, and deletes most of them. */
+/** An owner who creates short-lived databases at any node, writes to each, and rotates and deletes most of them. */
 public final class Tenants {
     private static final int DATABASES_MAX = 7;
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -66,11 +68,20 @@ public final class Tenants {
             }
             appendIfHealthy(session);
             if (database.exists() && deletes) {
-                var _ = owner.delete(cluster.anyServing(), database);
+                if (random.nextBoolean()) {
+                    revoke(database, () -> owner.rotate(cluster.anyServing(), database));
+                }
+                revoke(database, () -> owner.delete(cluster.anyServing(), database));
                 appendIfHealthy(session);
             }
         } catch (ConnectException _) {
             // The node is down, and the database stays empty.
+        }
+    }
+
+    private void revoke(Database database, Supplier<Http.Response> request) {
+        if (database.exists()) {
+            var _ = new OldLogins(cluster, history, database, database.token(), database.token()).around(request);
         }
     }
 

@@ -132,6 +132,13 @@ public final class Workload {
                         .computeIfAbsent(database, _ -> new ArrayList<>())
                         .add(ExpiryRace::hasRemovedExpiredKeys);
             }
+            case NUMBERED -> {
+                repeatSessions.accept(session -> NumberedDatabases.use(session, random));
+                checksAtEachNode
+                        .computeIfAbsent(database, _ -> new ArrayList<>())
+                        .add(NumberedDatabases::check);
+            }
+            case USERS -> repeat.accept(new Users(cluster, history, database, random)::createAndRevoke);
             case LARGE_VALUE -> repeat.accept(() -> appendToLargeValue(database));
             case BALANCED -> {
                 Balancer balancer = new Balancer(cluster, history, database, random);
@@ -275,18 +282,20 @@ public final class Workload {
     }
 
     private void useKey(Session session) {
-        String key = Database.KEYS.get(random.nextInt(Database.KEYS.size()));
+        // Races are the more likely the fewer keys there are.
+        boolean isHot = plan.tuning().isRarely("a hot key", 3) && random.nextInt(8) != 0;
+        String key = Database.KEYS.get(isHot ? 0 : random.nextInt(Database.KEYS.size()));
         if (random.nextInt(60) == 0) {
             session.appendAndFail(key);
             return;
         }
-        switch (random.nextInt(10)) {
+        switch (session.draw("call of a list", 11, random)) {
             case 0, 1, 2 -> {
                 var _ = session.read(key);
             }
             case 3 -> session.appendToAll(Database.MAIN_KEYS);
             case 4 -> session.readAll(Database.MAIN_KEYS);
-            case 5 -> session.appendInPipeline(key, random);
+            case 5, 6 -> session.pipeline(key, random);
             default -> {
                 session.append(key, random.nextInt(5) == 0);
                 maybeConfirm(session);

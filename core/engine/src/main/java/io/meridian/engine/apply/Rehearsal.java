@@ -6,6 +6,7 @@ import io.meridian.engine.EntryContext;
 import io.meridian.engine.Errors;
 import io.meridian.engine.FeatureLevels;
 import io.meridian.engine.Reply;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Flag;
@@ -30,7 +31,7 @@ final class Rehearsal {
      *
      * <p>Changing it needs a feature level.
      */
-    private static final long WORK_UNITS_MAX = 1 << 19;
+    private static final Threshold WORK_UNITS_MAX = new Threshold("work units of a rehearsal", 1 << 19, 600);
 
     private static final Reply.Failure TOO_MUCH_WORK =
             Errors.execAborted("it publishes too many or too large messages; send fewer in a transaction");
@@ -59,7 +60,7 @@ final class Rehearsal {
                             (Command.Essential) write.parser().parseAgain(queued.args());
                     undoes.add(action.rehearse(NumberedKeyspace.forMutation(
                             keys, database, queued.number(), at.epochMillis(), at.seed())));
-                    if (keys.workUnits() - unitsBefore > WORK_UNITS_MAX) {
+                    if (keys.workUnits() - unitsBefore > WORK_UNITS_MAX.get()) {
                         return TOO_MUCH_WORK;
                     }
                 }

@@ -44,10 +44,12 @@ public final class OutboundKeys implements NumberedKeys.Copy {
     /**
      * Limit (moves): Names of keys changed since they were copied (a move keeps no old values) | {CHANGED_BYTES_MAX} |
      * The copy restarts
-     *
-     * <p>Above a quarter of it, changed keys are also read during the scan.
      */
     private static final long CHANGED_BYTES_MAX = 64L << 20;
+
+    /** Above this, changed keys are also read during the scan. */
+    private static final Threshold MANY_CHANGED_BYTES =
+            new Threshold("changed name bytes of a move's scan", (int) (CHANGED_BYTES_MAX / 4), 256);
 
     private static final int NAME_BYTES = 128;
 
@@ -255,7 +257,7 @@ public final class OutboundKeys implements NumberedKeys.Copy {
 
     /** Whether changed keys must be taken soon, before their names exceed the memory limit. */
     public boolean hasManyChanges() {
-        return changedBytes > CHANGED_BYTES_MAX / 4;
+        return changedBytes > MANY_CHANGED_BYTES.get();
     }
 
     /** How many keys changed after they were read. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.engine.queue;
 
+import io.meridian.engine.Threshold;
 import io.meridian.engine.ordered.Key;
 import io.meridian.engine.ordered.Tables;
 import io.meridian.engine.queue.model.Attempt;
@@ -19,7 +20,7 @@ record Lease(QueueState queue, long id, long durationMillis) {
     private static final int INTERRUPTIONS_MAX = 10;
 
     /** How many claims of an expired lease one operation takes back. */
-    private static final int EXPIRIES_MAX = 500;
+    private static final Threshold EXPIRIES_MAX = new Threshold("expired claims per write", 500, 1);
 
     /**
      * The row of a lease that covers a claim.
@@ -70,7 +71,7 @@ record Lease(QueueState queue, long id, long durationMillis) {
             extend(graceMillis);
             return false;
         }
-        for (Claim claim : claims().limit(EXPIRIES_MAX).toList()) {
+        for (Claim claim : claims().limit(EXPIRIES_MAX.get()).toList()) {
             if (!interrupt(claim)) {
                 // The message has failed, and its callbacks have copied its body, which may be huge. Stop for now.
                 break;

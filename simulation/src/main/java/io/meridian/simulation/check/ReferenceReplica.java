@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.meridian.simulation.check;
+
+import io.meridian.engine.Bytes;
+import io.meridian.engine.CorruptBytesException;
+import io.meridian.engine.Digest;
+import io.meridian.engine.apply.EntryCursor;
+import io.meridian.engine.apply.GroupState;
+import io.meridian.engine.apply.SnapshotCursor;
+import io.meridian.engine.apply.SnapshotReader;
+import io.meridian.engine.command.CommandTable;
+import io.meridian.engine.database.DatabaseCopy;
+import io.meridian.engine.database.OpenDatabases;
+import io.meridian.engine.database.RestoreLock;
+import io.meridian.engine.part.RegionQuorum;
+import io.meridian.engine.part.RestoreLocks;
+import io.meridian.engine.placement.KeyOwnership;
+import io.meridian.simulation.cluster.Invariant;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * A replica of the simulator's own, with which the nodes' replicas must agree. It applies each entry of one group once,
+ * serves no reads, and has nothing asleep or cold.
+ *
+ * <p>It is always saving a snapshot, one slice after each entry. At each checkpoint it loads that snapshot, replays the
+ * entries since, and continues with the result. So every state passes through a snapshot, although no node restarts.
+ */
+final class ReferenceReplica {
+    private static final int ENTRIES_PER_CHECKPOINT_MAX = 40;
+
+    private final String group;
+    private final Map<Long, Digest> checkpoints = new HashMap<>();
+    private final Map<Long, Bytes> unsaved = new LinkedHashMap<>();
+    private GroupState state;
+    private Saving saving;
+
+    /** The parts of a state that seldom change. A digest cannot show that one is missing from all snapshots. */
+    private record Outline(
+            int featureLevel,
+            long metadataVersion,
+            Map<Integer, KeyOwnership> ownerships,
+            Map<String, RegionQuorum> quorums,
+            List<RestoreLock> locks,
+            Map<Integer, DatabaseCopy> open,
+            BitSet dropped) {
+        static Outline of(GroupState state) {
+            RestoreLocks locks = state.parts().get(RestoreLocks.class);
+            OpenDatabases databases = state.view(0, 0, 0, 0).databases();
+            Map<Integer, DatabaseCopy> open = new TreeMap<>();
+            databases.forEach((copy, id) -> open.put(id, copy));
+            return new Outline(
+                    state.featureLevel(),
+                    state.metadata().version(),
+                    state.ownerships(),
+                    state.regionQuorums(),
+                    open.keySet().stream().map(locks::of).toList(),
+                    open,
+                    databases.dropped());
+        }
+    }
+
+    /** A snapshot in progress. */
+    private static final class Saving {
+        final CommandTable commands;
+        final Outline outline;
+        final SnapshotCursor cursor;
+        final ByteArrayOutputStream file = new ByteArrayOutputStream();
+        boolean hasMore = true;
+
+        Saving(GroupState state) {
+            this.commands = state.commands();
+            this.outline = Outline.of(state);
+            this.cursor = state.beginSnapshot();
+        }
+
+        void writeSlice() {
+            if (hasMore) {
+                hasMore = cursor.take(SnapshotCursor.SLICE_BYTES.get());
+                cursor.write(block -> file.write(block.array(), block.offset(), block.length()));
+            }
+        }
+
+        GroupState finishAndLoad() {
+            while (hasMore) {
+                writeSlice();
+            }
+            cursor.close();
+            try {
+                return SnapshotReader.read(new ByteArrayInputStream(file.toByteArray()), commands, Runnable::run);
+            } catch (IOException | CorruptBytesException failed) {
+                throw Invariant.SNAPSHOTS.violated("a snapshot cannot be loaded: " + failed);
+            }
+        }
+    }
+
+    private ReferenceReplica(String group, GroupState state) {
+        this.group = group;
+        this.state = state;
+        this.saving = new Saving(state);
+    }
+
+    /** Begins with a copy of a node's state; empty if that cannot be copied now. */
+    static Optional<ReferenceReplica> copyOf(String group, GroupState state) {
+        return state.canBeginSnapshot() && state.residency().sleepers().isEmpty()
+                ? Optional.of(new ReferenceReplica(group, new Saving(state).finishAndLoad()))
+                : Optional.empty();
+    }
+
+    /** Applies the entry that follows the last one. */
+    void apply(long index, Bytes entry) {
+        Bytes own = entry.copy();
+        unsaved.put(index, own);
+        apply(state, index, own);
+        saving.writeSlice();
+        if (unsaved.size() == ENTRIES_PER_CHECKPOINT_MAX || !Outline.of(state).equals(saving.outline)) {
+            checkpoint(index);
+        }
+    }
+
+    private static void apply(GroupState target, long index, Bytes entry) {
+        EntryCursor sections = target.open(index, entry);
+        while (sections.hasNext()) {
+            var _ = sections.applyNext(null);
+        }
+        var _ = target.effects().takeAppends();
+        var _ = target.effects().take();
+    }
+
+    private void checkpoint(long index) {
+        GroupState loaded = saving.finishAndLoad();
+        String snapshot = "the snapshot of " + group + " at index " + loaded.appliedIndex();
+        if (!Outline.of(loaded).equals(saving.outline)) {
+            throw Invariant.SNAPSHOTS.violated(
+                    snapshot + " has " + Outline.of(loaded) + ", instead of " + saving.outline);
+        }
+        unsaved.forEach((at, entry) -> apply(loaded, at, entry));
+        unsaved.clear();
+        Digest digest = state.digest();
+        if (!loaded.digest().equals(digest) || loaded.earliestExpiry() != state.earliestExpiry()) {
+            throw Invariant.SNAPSHOTS.violated(
+                    "%s and the entries up to %d yield %d keys that differ from the %d of a replica without it"
+                            .formatted(snapshot, index, loaded.size(), state.size()));
+        }
+        requireDeletions(Outline.of(loaded).dropped());
+        checkpoints.put(index, digest);
+        state = loaded;
+        saving = new Saving(loaded);
+    }
+
+    private void requireDeletions(BitSet dropped) {
+        if (!saving.outline.dropped().stream().allMatch(dropped::get)
+                || dropped.stream().anyMatch(id -> state.size(id) > 0)) {
+            throw Invariant.REVOCATIONS.violated(
+                    group + " has keys of the deleted databases " + dropped + ", or has forgotten one");
+        }
+    }
+
+    /** Checks a node's state after an entry, if that is a checkpoint. */
+    void compare(String node, long index, GroupState other) {
+        Digest expected = checkpoints.get(index);
+        if (expected != null && other.canBeginSnapshot() && !other.digest().equals(expected)) {
+            throw Invariant.SAME_ENTRIES.violated(
+                    "at index " + index + " of " + group + ", the digest of " + node + " differs from the reference");
+        }
+    }
+}
