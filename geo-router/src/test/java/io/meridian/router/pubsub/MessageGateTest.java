@@ -124,8 +124,9 @@ final class MessageGateTest {
 
     @Test
     void gapIsReportedIfTheFencesIndexIsThatOfALostEntry() throws InterruptedException {
-        Layout afterFailover =
-                layout.with(new Layout.Fence("us/0", EngineReplica.INCARNATION, old.appliedIndex() + 1, 7));
+        Layout afterFailover = layout.with(
+                        new Layout.Fence("us/0", EngineReplica.INCARNATION, old.appliedIndex() + 1, 7))
+                .with(new Layout.Fence("eu/0", EngineReplica.INCARNATION, 1, 0));
         KeyOwnership moved = new KeyOwnership("eu/0", afterFailover, afterFailover, KeyOwnership.Stage.SETTLED, 1, 0);
         gate.accept("eu/0", List.of(message(0, "new")), Map.of(0, moved));
 
