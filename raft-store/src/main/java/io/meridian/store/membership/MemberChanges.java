@@ -25,7 +25,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -176,14 +175,15 @@ public final class MemberChanges {
                 && configuration.learners().stream().allMatch(learner -> wanted.includes(learner.getIp()));
     }
 
+    /** Once a node has departed, the rest of its region may be too few to close their quorum. */
+    private Optional<String> awaitedQuorum() {
+        return configuration.desired().departing().stream()
+                .filter(isNeededByQuorum)
+                .findFirst()
+                .map(node -> "waiting until the quorum of its region goes on without node " + node);
+    }
+
     private MemberStep next() {
-        Optional<String> needed = Stream.concat(configuration.voters().stream(), configuration.learners().stream())
-                .map(PeerId::getIp)
-                .filter(node -> !configuration.desired().includes(node) && isNeededByQuorum.test(node))
-                .findFirst();
-        if (needed.isPresent()) {
-            return new MemberStep.Wait("waiting until the quorum of its region goes on without node " + needed.get());
-        }
         Map<String, PeerId> request = new HashMap<>();
         requesters.keySet().forEach(node -> requesterOn(node).ifPresent(replica -> request.put(node, replica)));
         try {
@@ -221,7 +221,7 @@ public final class MemberChanges {
             case MemberStep.Wait wait -> wait.reason();
             case MemberStep.None _
             when !wasChanging && !isChanging.get() && raft.hasCommittedVoters() ->
-                segments.awaitedForDeparture().orElse("");
+                segments.awaitedForDeparture().or(this::awaitedQuorum).orElse("");
             default -> "changing its members";
         };
     }

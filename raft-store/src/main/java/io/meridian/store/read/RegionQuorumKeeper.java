@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps each {@link RegionQuorum} in line with the region's healthy replicas, while this replica leads. A region that
- * has a majority of the voters needs none. Store timer thread only, except for {@link #onHealthy} and {@link #needsForClosing}.
+ * has a majority of the voters needs none. Store timer thread only, except for {@link #onHealthy} and
+ * {@link #needsForClosing}.
  *
  * <p>Safety does not depend on the timeouts here, only on closing a quorum before it is replaced. While a quorum is
  * closing, its region's reads ask the leader.
@@ -82,7 +83,7 @@ final class RegionQuorumKeeper {
         });
     }
 
-    /** The nodes with a replica, sorted, for each region that has at most half of the voters. */
+    /** The nodes that keep their replica, sorted, for each region that has at most half of the voters. */
     private Map<String, List<String>> replicasOfMinorityRegions() {
         Membership members = parts.raft().configuration().desired();
         Map<String, List<String>> byRegion = new HashMap<>();
@@ -94,6 +95,7 @@ final class RegionQuorumKeeper {
         List<String> voters = members.voters();
         byRegion.values()
                 .removeIf(nodes -> 2 * nodes.stream().filter(voters::contains).count() > voters.size());
+        byRegion.values().forEach(nodes -> nodes.removeAll(members.departing()));
         return byRegion;
     }
 
@@ -130,7 +132,7 @@ final class RegionQuorumKeeper {
         }
         if (quorum == null) {
             propose(new Section.QuorumChange(region, 0, healthy, false));
-        } else if (canClose(quorum, rounds.presentMembers(quorum))) {
+        } else if (canClose(quorum)) {
             propose(new Section.QuorumChange(region, quorum.version(), quorum.members(), true));
         }
     }
@@ -146,24 +148,18 @@ final class RegionQuorumKeeper {
     }
 
     /** A region that is cut off keeps its quorum, with which it still serves reads. */
-    private boolean canClose(RegionQuorum quorum, List<String> present) {
+    private boolean canClose(RegionQuorum quorum) {
+        List<String> present = rounds.presentMembers(quorum);
         long answering = present.stream()
                 .filter(node -> isHealthy(node) || parts.context().transport().isConnected(node))
                 .count();
         return answering >= Math.min(quorum.writeCount(), present.size());
     }
 
-    /** Whether a quorum can be closed now, but not once this node has left. Its region could then confirm no write. */
+    /** Whether a node is a member of a quorum that can be closed, and so replaced by one without it. */
     boolean needsForClosing(String node) {
-        return parts.state().regionQuorums().values().stream().anyMatch(quorum -> {
-            List<String> present = rounds.presentMembers(quorum);
-            return canClose(quorum, present)
-                    && !canClose(
-                            quorum,
-                            present.stream()
-                                    .filter(other -> !other.equals(node))
-                                    .toList());
-        });
+        return parts.state().regionQuorums().values().stream()
+                .anyMatch(quorum -> quorum.members().contains(node) && canClose(quorum));
     }
 
     /** Any thread. */
