@@ -7,8 +7,10 @@ import io.meridian.engine.apply.WriteOutcomes.Outcome;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.command.Replay;
 import io.meridian.store.files.IdentityFile;
+import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.files.StoreException;
 import io.meridian.store.log.Folders;
+import io.meridian.store.segment.OfflineFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -38,6 +40,7 @@ public record LostFolder(Path path) {
     private static final String COVERAGE = "coverage";
     private static final String COMPLETE = "complete";
     private static final String EXPORTED = "exported";
+    private static final String SEGMENTS_COMPLETE = "segments-complete";
 
     /** Receives the last state of the old replica, and the files of its sleeping databases. */
     public interface Export {
@@ -223,17 +226,53 @@ public record LostFolder(Path path) {
      * @param hasMemory whether the heap can hold the state at this size; IllegalStateException is thrown if not
      */
     public void export(CommandTable commands, LongPredicate hasMemory, Export export) throws IOException {
+        withReplica(commands, hasMemory, replica -> export.of(replica.lastState(), replica::openFileOf));
+        new IdentityFile(path, COVERAGE).write(Map.of(COMPLETE, "false", EXPORTED, "true"));
+    }
+
+    /** Whether the old replica has had records of topics, and {@link #completeSegments} has yet to succeed. */
+    public boolean mayLackRecords() {
+        return Files.exists(ReplicaFolder.segmentsIn(path.resolve(REPLICA)))
+                && !Files.exists(path.resolve(SEGMENTS_COMPLETE));
+    }
+
+    /**
+     * Writes the records in the old replica's log to its segment files, as a restart would have. Those files are synced
+     * only for a snapshot, and other replicas may have skipped the records.
+     *
+     * @param hasSpace whether the disk has space for this many more bytes
+     */
+    public void completeSegments(CommandTable commands, LongPredicate hasMemory, LongPredicate hasSpace)
+            throws IOException {
+        try (OfflineFolder segments = OfflineFolder.open(ReplicaFolder.segmentsIn(path.resolve(REPLICA)))) {
+            withReplica(commands, hasMemory, replica -> {
+                var _ = replica.lastState(append -> {
+                    if (!hasSpace.test(append.header().totalBytes())) {
+                        throw new IOException("the disk has too little space");
+                    }
+                    segments.append(append);
+                });
+            });
+            segments.finish();
+        }
+        Files.createFile(path.resolve(SEGMENTS_COMPLETE));
+    }
+
+    private interface ReplicaUse {
+        void of(OldReplica replica) throws IOException;
+    }
+
+    private void withReplica(CommandTable commands, LongPredicate hasMemory, ReplicaUse use) throws IOException {
         Path marker = path.resolve(CHECKING);
         if (Files.exists(marker)) {
             throw new IOException(describeExit(marker));
         }
         Files.createFile(marker);
         try (OldReplica replica = new OldReplica(path.resolve(REPLICA), commands, hasMemory)) {
-            export.of(replica.lastState(), replica::openFileOf);
+            use.of(replica);
         } finally {
             Files.deleteIfExists(marker);
         }
-        new IdentityFile(path, COVERAGE).write(Map.of(COMPLETE, "false", EXPORTED, "true"));
     }
 
     private static String describeExit(Path marker) {

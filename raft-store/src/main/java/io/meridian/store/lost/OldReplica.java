@@ -11,6 +11,7 @@ import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.database.SleepingKeys;
 import io.meridian.engine.entry.Section;
+import io.meridian.engine.segment.SegmentAppend;
 import io.meridian.store.cold.ScratchStorage;
 import io.meridian.store.files.ReplicaFolder;
 import io.meridian.store.log.LogRecord;
@@ -57,6 +58,10 @@ final class OldReplica implements Closeable {
     private boolean hasStopped;
     private String whyUnknown = "a snapshot of the old replica includes them";
 
+    interface Appends {
+        void accept(SegmentAppend append) throws IOException;
+    }
+
     /** @param hasMemory whether the heap can hold a state of this size */
     OldReplica(Path directory, CommandTable commands, LongPredicate hasMemory) {
         this.directory = directory;
@@ -87,7 +92,7 @@ final class OldReplica implements Closeable {
                 if (state == null) {
                     state = load(log.firstIndex(), firstLost);
                 }
-                applyUpTo(log, state, index);
+                applyUpTo(log, state, index, _ -> {});
             } catch (IOException | RuntimeException | VirtualMachineError failed) {
                 state = null;
                 outcomes.clear();
@@ -102,10 +107,15 @@ final class OldReplica implements Closeable {
 
     /** The state after the log's last entry. Call it instead of {@link #outcomeOf}. */
     GroupState lastState() throws IOException {
+        return lastState(_ -> {});
+    }
+
+    /** The same, and passes on the batches that the entries after the snapshot add to segments. */
+    GroupState lastState(Appends appends) throws IOException {
         log = openLog();
         GroupState last = load(log.firstIndex(), Long.MAX_VALUE);
         state = last;
-        applyUpTo(log, last, log.lastIndex());
+        applyUpTo(log, last, log.lastIndex(), appends);
         if (Thread.currentThread().isInterrupted()) {
             throw new InterruptedIOException("the node is stopping");
         }
@@ -169,12 +179,15 @@ final class OldReplica implements Closeable {
                 .resolve(SNAPSHOT_FILE);
     }
 
-    private void applyUpTo(SegmentLog entries, GroupState to, long index) throws IOException {
+    private void applyUpTo(SegmentLog entries, GroupState to, long index, Appends appends) throws IOException {
         for (; nextIndex <= index && !Thread.currentThread().isInterrupted(); nextIndex++) {
             LogRecord record = entries.read(nextIndex)
                     .orElseThrow(() -> new IOException("the old replica's log lacks entry " + nextIndex));
             if (!record.isRaftInternal()) {
                 apply(to, record);
+                for (SegmentAppend append : to.effects().takeAppends()) {
+                    appends.accept(append);
+                }
             }
         }
     }

@@ -147,6 +147,8 @@ final class FileSystemDisk implements SegmentDisk {
                 throw exists;
             }
         }
+        // After a power failure, the folder shows that the replica's log may have records.
+        syncNames();
     }
 
     @Override

@@ -63,7 +63,7 @@ public final class NodeSegments implements SegmentReader {
         List<Path> folders() throws IOException;
     }
 
-    private record FileVersion(Path path, long size, FileTime modified) {}
+    private record FileVersion(Path path, long size, FileTime modified, long listedMillis) {}
 
     private interface Read<T> {
         T from(SegmentReader reader) throws IOException;
@@ -136,7 +136,11 @@ public final class NodeSegments implements SegmentReader {
 
     private SetAsideSegment setAsideCopy(Path folder, SegmentName name) throws IOException {
         Path file = folder.resolve(name.fileName());
-        FileVersion version = new FileVersion(file, Files.size(file), Files.getLastModifiedTime(file));
+        FileVersion version = new FileVersion(
+                file,
+                Files.size(file),
+                Files.getLastModifiedTime(file),
+                folder.resolve(ExtentList.NAME).toFile().lastModified());
         synchronized (setAside) {
             SetAsideSegment known = setAside.get(version);
             SetAsideSegment copy = known == null ? new SetAsideSegment(folder, name) : known;

@@ -71,6 +71,9 @@ public final class ReplayOperation implements Operation, AutoCloseable {
         this.outcomes = new OutcomeCheck(replicas, router.commands());
         this.copies = new CopyCheck(store, catalog, router, moves, outcomes);
         var _ = thread.scheduleWithFixedDelay(copies::checkChanged, 0, 1, TimeUnit.SECONDS);
+        OldSegments segments =
+                new OldSegments(store, replicas, router.commands(), outcomes::fitsInHeap, router.clock());
+        var _ = thread.scheduleWithFixedDelay(segments::completeDue, 0, 1, TimeUnit.SECONDS);
         this.incomplete = new IncompleteFolders(store, replicas, router.commands(), outcomes::fitsInHeap);
         var _ = thread.scheduleWithFixedDelay(incomplete::exportNew, 0, 1, TimeUnit.SECONDS);
     }
