@@ -86,6 +86,13 @@ public final class Activities {
                 .anyMatch(activity -> actions.contains(activity.action) && activity.overlaps(nanos, Long.MAX_VALUE));
     }
 
+    /** How many attempts at an action have been in effect at any time since the given one. */
+    long countSince(long nanos, Action action) {
+        return all.stream()
+                .filter(activity -> activity.action == action && activity.overlaps(nanos, Long.MAX_VALUE))
+                .count();
+    }
+
     private static boolean mayHaveEffect(Activity activity) {
         return activity.effect == Effect.DONE || activity.endedNanos == Long.MAX_VALUE;
     }

@@ -187,7 +187,10 @@ public final class DurabilityWatch {
         }
     }
 
-    /** A revocation must survive the loss of a region: if its group has several, two have synced it. Half of the replicas of one outside its home have, unless it needs no failover. */
+    /**
+     * A revocation must survive the loss of a region: if its group has several, two have synced it. Half of the
+     * replicas of one outside its home have, unless it needs no failover.
+     */
     void revoked(String mark, long requestedNanos) {
         Entry earliest = revoking.keySet().stream()
                 .filter(entry -> entry.nanos() >= requestedNanos

@@ -83,7 +83,9 @@ public final class ReadWatch {
                 .reduce(0L, Math::max);
     }
 
-    /** A region's read index must cover the writes that it has acknowledged, and what half of its quorum has applied. */
+    /**
+     * A region's read index must cover the writes that it has acknowledged, and what half of its quorum has applied.
+     */
     void regionRoundBegins(String node, AppliedState state, Object read) {
         String region = cluster.machine(node).region();
         RegionQuorum quorum = state.regionQuorums().get(region);

@@ -3,6 +3,7 @@ package io.meridian.simulation.check;
 
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
+import io.meridian.control.common.ControlException.Kind;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.database.DatabaseCopy;
@@ -57,7 +58,10 @@ public final class ReplicaWatch implements Hooks.Observer {
     /** The default pause, two seconds, and a few round trips. */
     private static final Duration SWITCH_MAX = Duration.ofMillis(4_200);
 
-    /** Stands for the checksum of an inherited entry, or of an amended one, which was first applied without its amendment. */
+    /**
+     * Stands for the checksum of an inherited entry, or of an amended one, which was first applied without its
+     * amendment.
+     */
     private static final long INCOMPARABLE = -1;
 
     private final Cluster cluster;
@@ -69,6 +73,9 @@ public final class ReplicaWatch implements Hooks.Observer {
     private final MemberWatch members;
     private final ReadWatch reads;
     private final ExpiryWatch expiry;
+    private final TimeWatch time;
+    private final FailingCalls calls = new FailingCalls();
+
     private final boolean comparesDigests;
     // By the epoch of a position.
     private final Map<Position, ReferenceReplica> references = new HashMap<>();
@@ -144,6 +151,7 @@ public final class ReplicaWatch implements Hooks.Observer {
         this.members = members;
         this.reads = new ReadWatch(cluster, history, durability);
         this.expiry = new ExpiryWatch(cluster.scheduler(), history.activities());
+        this.time = new TimeWatch(cluster, history);
         // A digest would find the damage before the node does.
         this.comparesDigests = !plan.has(Action.DAMAGED_COLD_FILE) && !plan.has(Action.LOST_VALUE);
         this.durability = durability;
@@ -211,6 +219,10 @@ public final class ReplicaWatch implements Hooks.Observer {
         repairsStalledUntilNanos = Math.max(repairsStalledUntilNanos, scheduler.nowNanos() + time.toNanos());
     }
 
+    public FailingCalls calls() {
+        return calls;
+    }
+
     /** How often a node has been about to fetch a part of a segment. */
     public int repairedChunks() {
         return repairedChunks;
@@ -220,6 +232,10 @@ public final class ReplicaWatch implements Hooks.Observer {
     public void returned(String probe, Object target, Object[] arguments) {
         if (isInReference) {
             return;
+        }
+        Probe observed = Probe.valueOf(probe);
+        if (observed == Probe.CALL_BEGINS || observed == Probe.CALL_RETURNS) {
+            calls.mayFail(observed == Probe.CALL_BEGINS ? Kind.UNAVAILABLE : Kind.UNKNOWN);
         }
         String node = scheduler.currentProcess().name();
         try {
@@ -232,7 +248,7 @@ public final class ReplicaWatch implements Hooks.Observer {
                 }
                 return;
             }
-            switch (Probe.valueOf(probe)) {
+            switch (observed) {
                 case ENTRY_APPLIED -> applied(node, (AppliedState) target, (Long) arguments[0], (Bytes) arguments[1]);
                 case STATE_REPLACED -> {
                     restoring.remove(Thread.currentThread());
@@ -258,6 +274,7 @@ public final class ReplicaWatch implements Hooks.Observer {
                     ((OpenDatabases) target).forEach(this::requireOwnId);
                     signals.fire(Trigger.DATABASE_OPENED);
                 }
+                case CALL_BEGINS, CALL_RETURNS -> {}
                 case PROPOSED -> signals.fire(Trigger.PROPOSED);
                 case RECOVERED -> recovered((io.meridian.store.backup.Recovery.Recovered) target);
                 case CONFIGURED -> {
@@ -338,6 +355,9 @@ public final class ReplicaWatch implements Hooks.Observer {
             reads.applied(node, state);
             if (leaderOf(group).equals(Optional.of(node))) {
                 expiry.applied(group, state);
+                if (!entries.containsKey(position)) {
+                    time.applied(group, state);
+                }
             }
             boolean isInherited = isInherited(node, group, state);
             if (isInherited && !entries.containsKey(position)) {
@@ -386,7 +406,10 @@ public final class ReplicaWatch implements Hooks.Observer {
                         }
                         reference.compare(node, position.index(), state);
                     } else if (isNew) {
-                        ReferenceReplica.copyOf(position.lineage().group(), state)
+                        ReferenceReplica.copyOf(
+                                        position.lineage().group(),
+                                        state,
+                                        cluster.backupTarget().folder().resolveSibling("reference"))
                                 .ifPresent(copy -> references.put(position.ofEpoch(), copy));
                     }
                 }));

@@ -127,7 +127,9 @@ public final class Network {
         return listener;
     }
 
-    /** Whether anything that one node has known since this time can have reached another, directly or through others. */
+    /**
+     * Whether anything that one node has known since this time can have reached another, directly or through others.
+     */
     public boolean hasHeard(Host node, Host from, long sinceNanos) {
         return node.equals(from) || heardNanos.getOrDefault(node, Map.of()).getOrDefault(from, -1L) >= sinceNanos;
     }

@@ -21,6 +21,8 @@ public enum Probe {
     REPAIRING("io/meridian/store/segment/repair/ReplicaRepair", "beforeChunk"),
     CONFIGURED("com/alipay/sofa/jraft/core/NodeImpl", "unsafeApplyConfiguration"),
     PROPOSED("io/meridian/router/route/InternalProposer", "send"),
+    CALL_BEGINS("io/meridian/control/common/GroupCalls", "write", true),
+    CALL_RETURNS("io/meridian/control/common/GroupCalls", "write"),
     DATABASE_OPENED("io/meridian/engine/database/OpenDatabases", "put"),
     RECOVERED("io/meridian/store/backup/Recovery$Recovered", "<init>"),
     LEADER_ROUND_BEGINS("io/meridian/store/read/LeaderRounds", "start", true),

@@ -83,12 +83,17 @@ public enum Action {
     SLOW_LINK(Kind.FAULT),
     /** One group's entries do not reach other regions, while all other messages do. */
     LAGGING_LOG(Kind.FAULT),
-    /** The target gets no entries of some or all of the groups that can do without it, but still reaches their leaders. */
+    /**
+     * The target gets no entries of some or all of the groups that can do without it, but still reaches their leaders.
+     */
     LAGGING_NODE(Kind.FAULT),
     /** Each leader of the database in turn hands over, or is cut off until another has been elected. */
     LEADER_CHURN(Kind.FAULT),
     /** No node makes progress with the segments that it lacks. */
     STALLED_REPAIR(Kind.FAULT),
+    /** Some of the control plane's writes fail, before or after they are applied. */
+    FAILING_CALLS(Kind.FAULT),
+
     /** No file of the backup target can be opened. It may also lose the backups of databases. */
     BACKUP_OUTAGE(Kind.FAULT),
     CLOCK_SKEW(Kind.FAULT),

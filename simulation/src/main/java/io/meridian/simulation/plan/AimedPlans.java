@@ -42,7 +42,9 @@ final class AimedPlans {
         draft.prepareFor(List.of(operation));
         draft.add(draft.step(Trigger.IDLE, draft.upTo(2_000), operation).at(Target.METADATA_LEADER));
         if (operation == Action.RESTORE_DATABASE) {
-            draft.add(draft.step(draft.nextTrigger(Action.BACKUP_OUTAGE), 0, Action.BACKUP_OUTAGE));
+            Trigger state = draft.nextTrigger(Action.BACKUP_OUTAGE);
+            draft.add(draft.step(state, 0, draft.oneOf(List.of(Action.BACKUP_OUTAGE, Action.FAILING_CALLS))));
+
             return withLastStep(draft, draft.anyNodes());
         }
         boolean isMove = operation == Action.MOVE;

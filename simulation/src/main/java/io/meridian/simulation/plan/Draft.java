@@ -56,7 +56,13 @@ final class Draft {
 
     /** These last long, because they show only in what happens meanwhile. */
     private static final Set<Action> LASTING = EnumSet.of(
-            Action.STUTTER, Action.LEADER_CHURN, Action.LAGGING_LOG, Action.STALLED_REPAIR, Action.MISSING_VOLUME);
+            Action.STUTTER,
+            Action.CLOCK_SKEW,
+            Action.LEADER_CHURN,
+            Action.LAGGING_LOG,
+            Action.STALLED_REPAIR,
+            Action.FAILING_CALLS,
+            Action.MISSING_VOLUME);
 
     final SplittableRandom random;
     private final long seed;
@@ -267,6 +273,10 @@ final class Draft {
         if (nodes.equals(List.of(1)) && !has(Action.UPGRADE)) {
             // First, so that the other steps meet its amendments in the logs and the archive.
             steps.addFirst(new Step(Trigger.IDLE, 0, Action.LOST_VALUE, Target.ANY, 0, random.nextInt(10_000), 500));
+        }
+        if (nodes.stream().mapToInt(count -> count).sum() >= 3 && random.nextInt(10) == 0) {
+            // A single wrong clock must make no difference to any step.
+            steps.add(prepared, step(Trigger.IDLE, 0, Action.CLOCK_SKEW));
         }
         if (random.nextInt(3) == 0) {
             steps.addFirst(new Step(Trigger.IDLE, 0, Action.COLD_VALUES, Target.ANY, database, 0, 300));

@@ -29,7 +29,8 @@ final class Swarm {
             Action.DAMAGED_REPLICA);
 
     /** These matter only through what happens while they last, so each begins before the other steps. */
-    private static final List<Action> CONDITIONS = List.of(Action.REBALANCE, Action.STALLED_REPAIR, Action.STUTTER);
+    private static final List<Action> CONDITIONS =
+            List.of(Action.REBALANCE, Action.STALLED_REPAIR, Action.STUTTER, Action.FAILING_CALLS);
 
     private Swarm() {}
 

@@ -17,6 +17,7 @@ import static io.meridian.simulation.plan.Action.DAMAGED_REPLICA;
 import static io.meridian.simulation.plan.Action.DAMAGED_SLEEP_FILE;
 import static io.meridian.simulation.plan.Action.DELETE;
 import static io.meridian.simulation.plan.Action.FAILED_SYNC;
+import static io.meridian.simulation.plan.Action.FAILING_CALLS;
 import static io.meridian.simulation.plan.Action.FAILOVER;
 import static io.meridian.simulation.plan.Action.FULL_DISK;
 import static io.meridian.simulation.plan.Action.LAGGING_LOG;
@@ -46,6 +47,7 @@ import static io.meridian.simulation.plan.Action.REVOKE_USER;
 import static io.meridian.simulation.plan.Action.ROTATE;
 import static io.meridian.simulation.plan.Action.SLEEP;
 import static io.meridian.simulation.plan.Action.SLOW_LINK;
+import static io.meridian.simulation.plan.Action.SLOW_SYNC;
 import static io.meridian.simulation.plan.Action.STALL;
 import static io.meridian.simulation.plan.Action.STALLED_REPAIR;
 import static io.meridian.simulation.plan.Action.SWITCHOVER;
@@ -70,6 +72,8 @@ enum Theme {
                     BROKEN_LINKS,
                     SLOW_LINK,
                     MISSING_VOLUME,
+                    SLOW_SYNC,
+                    SLOW_SYNC,
                     CLOCK_SKEW),
             List.of(Clients.MIXED, Clients.QUEUE, Clients.EXPIRY),
             List.of(List.of(3), List.of(3, 1), List.of(3, 1))),
@@ -99,6 +103,7 @@ enum Theme {
                     FULL_DISK,
                     FULL_DISK,
                     FAILED_SYNC,
+                    SLOW_SYNC,
                     MEMORY_PRESSURE,
                     MEMORY_PRESSURE,
                     DAMAGED_COLD_FILE,
@@ -122,14 +127,14 @@ enum Theme {
             List.of(List.of(2, 1), List.of(3), List.of(3, 1), List.of(3, 1))),
     CAPACITY(
             List.of(REBALANCE),
-            List.of(POWER_LOSS, CRASH, NODE_PARTITION, STALLED_REPAIR, FULL_DISK),
+            List.of(POWER_LOSS, CRASH, NODE_PARTITION, FAILING_CALLS, STALLED_REPAIR, FULL_DISK),
             List.of(Clients.TOPICS),
             List.of(List.of(3), List.of(3, 1), List.of(1, 1), List.of(1, 1, 1))),
     SURVIVAL(
-            List.of(CHANGE_SURVIVAL, CHANGE_SURVIVAL, REPLACE_VOTERS, CREATE, FAILOVER, CHANGE_MEMBERS),
+            List.of(CHANGE_SURVIVAL, CHANGE_SURVIVAL, REPLACE_VOTERS, CREATE, FAILOVER, CHANGE_MEMBERS, LIMIT_REPLICAS),
             List.of(REGION_OUTAGE),
             List.of(Clients.MIXED),
-            List.of(List.of(1, 1, 1), List.of(2, 1, 1), List.of(2, 2, 1))),
+            List.of(List.of(1, 1, 1), List.of(2, 1, 1), List.of(2, 2, 1), List.of(2, 2, 1))),
     BACKUPS(
             List.of(
                     RESTORE_DATABASE,
@@ -140,12 +145,12 @@ enum Theme {
                     RESTORE_CLUSTER,
                     SLEEP,
                     PLACE_PREFIX),
-            List.of(BACKUP_OUTAGE, BACKUP_OUTAGE, CRASH, POWER_LOSS, NODE_PARTITION),
+            List.of(BACKUP_OUTAGE, BACKUP_OUTAGE, FAILING_CALLS, FAILING_CALLS, CRASH, POWER_LOSS, NODE_PARTITION),
             List.of(Clients.TYPES),
             List.of(List.of(1, 1), List.of(1, 1), List.of(3))),
     TENANCY(
             List.of(FAILOVER, FAILOVER, DELETE, ROTATE, REVOKE_USER, REVOKE_PERSON, RELOCATE),
-            List.of(REGION_PARTITION, LAGGING_LOG, LAGGING_NODE, CRASH, SLOW_LINK, BROKEN_LINKS),
+            List.of(REGION_PARTITION, LAGGING_LOG, LAGGING_NODE, CRASH, SLOW_LINK, BROKEN_LINKS, FAILING_CALLS),
             List.of(Clients.TENANTS, Clients.USERS),
             List.of(List.of(1, 1), List.of(1, 1, 1)));
 

@@ -8,6 +8,7 @@ import io.meridian.metadata.NodeId;
 import io.meridian.metadata.Topology;
 import io.meridian.proto.MoveRecord;
 import io.meridian.simulation.check.Activities.Effect;
+import io.meridian.simulation.check.FailingCalls;
 import io.meridian.simulation.check.ReplicaWatch;
 import io.meridian.simulation.cluster.Cluster;
 import io.meridian.simulation.cluster.Database;
@@ -150,6 +151,15 @@ final class Faults {
         replicas.stallRepairs(Duration.ofMillis(attempt.step().millis()));
         var _ = lastUntil(attempt, () -> {});
         return replicas.repairedChunks() > before ? Effect.DONE : Effect.NONE;
+    }
+
+    Effect failCalls(Attempt attempt, FailingCalls calls) {
+        int oneIn = attempt.oneOf(List.of(4, 12, 40));
+        announce(attempt, "the control plane's writes fail at one in " + oneIn + " points");
+        int before = calls.failures();
+        calls.failWhen(() -> attempt.random().nextInt(oneIn) == 0);
+        var _ = lastUntil(attempt, () -> calls.failWhen(() -> false));
+        return calls.failures() > before ? Effect.DONE : Effect.NONE;
     }
 
     Effect failBackupTarget(Attempt attempt) {
@@ -573,9 +583,10 @@ final class Faults {
     Effect slowDownSyncs(Attempt attempt) {
         Machine node = attempt.target();
         Duration delay = Duration.ofMillis(attempt.oneOf(List.of(30, 200, 1_000, 4_000)));
-        announce(attempt, "each sync of " + node + " takes " + delay.toMillis() + " ms", node.region());
-        node.disk().slowDownSyncs(delay);
-        return lastUntil(attempt, () -> node.disk().slowDownSyncs(Duration.ZERO));
+        List<Machine> slow = attempt.random().nextBoolean() ? List.of(node) : cluster.machinesOf(node.region());
+        announce(attempt, "each sync of " + slow + " takes " + delay.toMillis() + " ms", node.region());
+        slow.forEach(machine -> machine.disk().slowDownSyncs(delay));
+        return lastUntil(attempt, () -> slow.forEach(machine -> machine.disk().slowDownSyncs(Duration.ZERO)));
     }
 
     Effect failSyncs(Attempt attempt) {

@@ -353,6 +353,7 @@ public final class Steps {
             case POWER_LOSS -> faults.losePower(attempt);
             case LOST_DISK -> faults.loseDisk(attempt);
             case MISSING_VOLUME -> new MissingVolumeStep(cluster, faults).perform(attempt);
+            case FAILING_CALLS -> faults.failCalls(attempt, replicas.calls());
             case STALLED_REPAIR -> faults.stallRepairs(attempt, replicas);
             case BACKUP_OUTAGE -> faults.failBackupTarget(attempt);
             case COLD_VALUES -> faults.forceValuesCold(attempt);

@@ -21,7 +21,9 @@ import java.util.stream.Stream;
  */
 record ExpiryRace(Cluster cluster, History history, Database database, SplittableRandom random) {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
-    private static final int TTL_MILLIS = 600;
+    /** The longer ones outlast a write to slow disks. */
+    private static final List<Integer> TTLS_MILLIS = List.of(600, 600, 2_000);
+
     private static final int READS_MAX = 40;
 
     void run() {
@@ -34,6 +36,8 @@ record ExpiryRace(Cluster cluster, History history, Database database, Splittabl
                 : List.of(Level.SESSION, Level.SESSION, Level.REGION, Level.BOUNDED)
                         .get(random.nextInt(4));
         String value = history.nextValue();
+        int ttlMillis = TTLS_MILLIS.get(random.nextInt(TTLS_MILLIS.size()));
+
         int breaks = history.breaksNanos().size();
         try (Session writer = open(Level.SESSION);
                 Session one = open(level);
@@ -41,26 +45,29 @@ record ExpiryRace(Cluster cluster, History history, Database database, Splittabl
             long sentNanos = scheduler.nowNanos();
             // The sessions must not miss the key because it has not arrived yet.
             if (!Stream.of(writer, one, other).allMatch(Session::isHealthy)
-                    || !(writer.call("SET", key, value, "PX", Integer.toString(TTL_MILLIS)) instanceof Answer.Value)
+                    || !(writer.call("SET", key, value, "PX", Integer.toString(ttlMillis)) instanceof Answer.Value)
                     || !handOver(writer, one)) {
                 return;
             }
-            long expiryNanos = (sentNanos + scheduler.nowNanos()) / 2 + TimeUnit.MILLISECONDS.toNanos(TTL_MILLIS);
+            long expiryNanos = (sentNanos + scheduler.nowNanos()) / 2 + TimeUnit.MILLISECONDS.toNanos(ttlMillis);
             scheduler.delay(Math.max(
                     0, expiryNanos - scheduler.nowNanos() - TimeUnit.MILLISECONDS.toNanos(random.nextInt(120))));
+            boolean[] isExtending = {isExtended};
             if (isExtended) {
                 scheduler.spawn(scheduler.harness(), "extension", () -> {
-                    var _ = writer.call("PEXPIRE", key, Integer.toString(TTL_MILLIS));
+                    var _ = writer.call("PEXPIRE", key, Integer.toString(10 * ttlMillis));
+                    isExtending[0] = false;
                 });
             }
             Answer answer = one.get(key, random);
-            for (int i = 0; i < READS_MAX && answer instanceof Answer.Value; i++) {
+            for (int i = 0; (i < READS_MAX || isExtending[0]) && answer instanceof Answer.Value; i++) {
                 scheduler.sleep(1 + i / 4);
                 answer = one.get(key, random);
             }
             if (answer instanceof Answer.Nil && one.keepsTtls() && history.isUnbroken()) {
-                history.reads().requireExpired(value, TTL_MILLIS);
+                history.reads().requireExpired(value, ttlMillis);
             }
+            var _ = scheduler.await(() -> !isExtending[0], TIMEOUT);
             for (Session next : List.of(other, one, other)) {
                 if (answer instanceof Answer.Nil && (next.equals(one) || handOver(one, other))) {
                     answer = next.get(key, random);

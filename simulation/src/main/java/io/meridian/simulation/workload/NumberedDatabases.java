@@ -6,7 +6,9 @@ import io.meridian.simulation.cluster.Invariant;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Fills, flushes and swaps the numbered databases 1 and 2. The same script counts in database 0 what they should have. */
+/**
+ * Fills, flushes and swaps the numbered databases 1 and 2. The same script counts in database 0 what they should have.
+ */
 final class NumberedDatabases {
     private static final String COUNTS = "numbered:counts";
 

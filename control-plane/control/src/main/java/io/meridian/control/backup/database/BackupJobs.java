@@ -6,6 +6,7 @@ import io.meridian.control.common.LeaderTasks;
 import io.meridian.control.common.RetryPolicy;
 import io.meridian.control.doctor.Finding;
 import io.meridian.engine.Reply;
+import io.meridian.engine.Threshold;
 import io.meridian.engine.command.Command;
 import io.meridian.engine.database.OpenDatabases;
 import io.meridian.engine.database.RestoreLock;
@@ -35,12 +36,11 @@ final class BackupJobs implements AutoCloseable {
      * Limit (management): Backup or restore of one database | {ATTEMPTS_MAX} attempts per leader; {PENDING_MILLIS_MAX}
      * for a backup | It fails
      */
-    private static final int ATTEMPTS_MAX = 10;
+    private static final Threshold ATTEMPTS_MAX = new Threshold("attempts of a backup job", 10, 1);
 
     /** A backup or a restore that keeps failing on one node is given up after about a minute. */
     private static final RetryPolicy RETRIES = RetryPolicy.exponential(Duration.ofMillis(250), Duration.ofSeconds(15))
-            .reportedAfter(4)
-            .givenUpAfter(ATTEMPTS_MAX);
+            .reportedAfter(4);
 
     /** A backup that no leader has finished by then has failed. */
     private static final long PENDING_MILLIS_MAX = TimeUnit.HOURS.toMillis(6);
@@ -62,7 +62,7 @@ final class BackupJobs implements AutoCloseable {
         this.tasks = new LeaderTasks(context.clock());
         this.context = context;
         this.daily = new DailyBackups(context);
-        this.jobs = new JobAttempts(tasks, RETRIES, context.clock(), tickSoon);
+        this.jobs = new JobAttempts(tasks, RETRIES.givenUpAfter(ATTEMPTS_MAX.get()), context.clock(), tickSoon);
     }
 
     /** Starts the work that is due. Takes time per unfinished job and per group, not per database. One thread. */
