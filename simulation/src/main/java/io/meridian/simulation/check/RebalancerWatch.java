@@ -30,7 +30,7 @@ public final class RebalancerWatch {
     private static final Duration REPLACEMENT_TIMEOUT = Duration.ofMinutes(2);
     private static final int REPLICAS_PER_REGION = 3;
 
-    /** With these, the operator asks for other voters or groups. The checks begin anew afterwards. */
+    /** With these, the operator asks for other voters or groups. The checks restart afterwards. */
     private static final List<Action> PLACING = List.of(
             Action.MOVE,
             Action.PLACE_PREFIX,
