@@ -19,6 +19,7 @@ import io.meridian.engine.segment.BatchHeader;
 import io.meridian.engine.topic.Append;
 import io.meridian.store.Replica;
 import io.meridian.store.files.IdentityFile;
+import io.meridian.store.log.Folders;
 import io.meridian.store.lost.LostFolder;
 import io.meridian.testkit.Await;
 import java.io.IOException;
@@ -266,6 +267,42 @@ final class TopicFailoverIT {
         BatchBuilder batch = new BatchBuilder(millis);
         Stream.of(values).map(Bytes::of).forEach(value -> batch.add(value, value, List.of()));
         return batch;
+    }
+
+    @Test
+    void recordsThatOnlyTheOldLogHasAreRecovered() throws Exception {
+        ClusterPlan plan = KafkaFixture.plan(new ClusterPlan(List.of("ap", "eu"), 3, 0, SETTINGS));
+        try (LocalCluster cluster = LocalCluster.start(plan, folder);
+                Operator operator = new Operator(cluster)) {
+            RelocatedTopic.create(cluster, "ap-1", Map.of());
+            try (KafkaProducer<String, String> producer =
+                    KafkaClients.of(cluster, "ap-1").producer()) {
+                send(producer, "first");
+            }
+            assertValues(cluster, "ap-1", List.of("first"));
+            List<String> survivors = List.of("eu-1", "eu-2", "eu-3");
+            for (String node : survivors) {
+                assertValues(cluster, node, List.of("first"));
+                Await.until("a snapshot is saved", () -> snapshot(cluster.replica(node, "ap")));
+            }
+            // The learners have skipped the records, and a power loss undoes the voters' unsynced files.
+            cluster.kill("ap-1", "ap-2", "ap-3", "eu-1", "eu-2", "eu-3");
+            try (Stream<Path> files = Files.walk(folder)) {
+                for (Path segments :
+                        files.filter(file -> file.endsWith("segments")).toList()) {
+                    Folders.deleteAll(segments);
+                }
+            }
+            for (String node : survivors) {
+                cluster.start(node);
+            }
+            operator.runUntilDone("eu-1", "fail-over?from=ap&to=eu&run=1&accept-loss");
+
+            // Without a majority, it cannot apply its log before it is set aside.
+            cluster.start("ap-1");
+
+            assertValues(cluster, "eu-1", List.of("first"));
+        }
     }
 
     private static void append(LocalCluster cluster, String node, BatchBuilder batch) {

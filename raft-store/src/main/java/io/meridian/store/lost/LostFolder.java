@@ -230,9 +230,15 @@ public record LostFolder(Path path) {
         new IdentityFile(path, COVERAGE).write(Map.of(COMPLETE, "false", EXPORTED, "true"));
     }
 
-    /** Whether the old replica has had records of topics, and {@link #completeSegments} has yet to succeed. */
-    public boolean mayLackRecords() {
-        return Files.exists(ReplicaFolder.segmentsIn(path.resolve(REPLICA)))
+    /**
+     * Whether {@link #completeSegments} is needed, and has yet to succeed. Only applying the log tells whether it has a
+     * replica's first records, and that is too costly for a cluster without topics.
+     *
+     * @param areRecordsMissing whether any replica has looked for records on this node in vain
+     */
+    public boolean mayLackRecords(boolean areRecordsMissing) {
+        Path replica = path.resolve(REPLICA);
+        return Files.exists(areRecordsMissing ? replica : ReplicaFolder.segmentsIn(replica))
                 && !Files.exists(path.resolve(SEGMENTS_COMPLETE));
     }
 

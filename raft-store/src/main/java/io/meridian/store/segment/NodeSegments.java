@@ -55,6 +55,7 @@ public final class NodeSegments implements SegmentReader {
     private volatile @Nullable SegmentReader peers;
 
     private volatile Places places = List::of;
+    private volatile boolean hasSearchedInVain;
     // Least recently used first. Guarded by its monitor.
     private final SequencedMap<FileVersion, SetAsideSegment> setAside = new LinkedHashMap<>();
 
@@ -131,7 +132,15 @@ public final class NodeSegments implements SegmentReader {
                 LOG.warn("{} may have missing records, but cannot be read: {}", file, failed.toString());
             }
         }
+        if (found.isEmpty()) {
+            hasSearchedInVain = true;
+        }
         return found;
+    }
+
+    /** Whether {@link #setAsideCopiesOf} has ever found no file, so that some replica may still lack records. */
+    public boolean hasSearchedInVain() {
+        return hasSearchedInVain;
     }
 
     private SetAsideSegment setAsideCopy(Path folder, SegmentName name) throws IOException {

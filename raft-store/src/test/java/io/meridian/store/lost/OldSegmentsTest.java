@@ -47,7 +47,7 @@ final class OldSegmentsTest {
     private final ByteArrayOutputStream records = new ByteArrayOutputStream();
     private LostFolder folder;
     private Path segments;
-    private Path file;
+    private Path file = Path.of("");
 
     @BeforeEach
     void writeReplica(@TempDir Path path) throws IOException {
@@ -79,12 +79,24 @@ final class OldSegmentsTest {
         if (survivingBytes > 0) {
             Files.write(file, Arrays.copyOf(records.toByteArray(), survivingBytes));
         }
-        assertThat(folder.mayLackRecords()).isTrue();
+        assertThat(folder.mayLackRecords(false)).isTrue();
 
         folder.completeSegments(TABLE, _ -> true, _ -> true);
 
         assertThat(file).hasBinaryContent(records.toByteArray());
-        assertThat(folder.mayLackRecords()).isFalse();
+        assertThat(folder.mayLackRecords(false)).isFalse();
+    }
+
+    @Test
+    void aReplicaWithoutSegmentsIsOnlyLoadedWhenRecordsAreMissing() throws IOException {
+        Files.delete(segments);
+        assertThat(folder.mayLackRecords(false)).isFalse();
+        assertThat(folder.mayLackRecords(true)).isTrue();
+
+        folder.completeSegments(TABLE, _ -> true, _ -> true);
+
+        assertThat(file).hasBinaryContent(records.toByteArray());
+        assertThat(folder.mayLackRecords(true)).isFalse();
     }
 
     @Test
@@ -92,7 +104,7 @@ final class OldSegmentsTest {
         assertThatIOException()
                 .isThrownBy(() -> folder.completeSegments(TABLE, _ -> true, _ -> false))
                 .withMessageContaining("too little space");
-        assertThat(folder.mayLackRecords()).isTrue();
+        assertThat(folder.mayLackRecords(false)).isTrue();
 
         folder.completeSegments(TABLE, _ -> true, _ -> true);
 

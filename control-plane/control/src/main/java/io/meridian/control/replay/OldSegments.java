@@ -47,7 +47,7 @@ final class OldSegments {
         try {
             List<LostFolder> folders = SetAsideFolder.allIn(directory).stream()
                     .map(folder -> new LostFolder(folder.path()))
-                    .filter(LostFolder::mayLackRecords)
+                    .filter(folder -> folder.mayLackRecords(store.segments().hasSearchedInVain()))
                     .toList();
             retries.keySet().retainAll(folders);
             folders.forEach(this::completeIfDue);
