@@ -4,6 +4,7 @@ package io.meridian.store.raft;
 import io.meridian.engine.entry.AppliedWaiters;
 import io.meridian.store.state.AppliedState;
 import io.meridian.time.NodeClock;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /** One replica's applied index, and the waiters for later indexes. Thread-safe. */
@@ -13,7 +14,7 @@ public final class ApplyProgress {
     private final RaftMember raft;
     private final AppliedWaiters waiters;
     // JRaft's own applied index, which also counts entries without commands; refreshed periodically.
-    private volatile long raftAppliedIndex;
+    private final AtomicLong raftAppliedIndex = new AtomicLong();
 
     /** @param waiters notified by the applier of each entry */
     public ApplyProgress(AppliedState state, RaftMember raft, AppliedWaiters waiters, NodeClock nodeClock) {
@@ -25,7 +26,7 @@ public final class ApplyProgress {
 
     /** See {@code Replica.appliedIndex}. */
     public long appliedIndex() {
-        return Math.max(state.appliedIndex(), raftAppliedIndex);
+        return Math.max(state.appliedIndex(), raftAppliedIndex.get());
     }
 
     /** See {@code Replica.deliveredIndex}. */
@@ -35,7 +36,7 @@ public final class ApplyProgress {
 
     /** See {@code Replica.visibleIndex}. */
     public long visibleIndex() {
-        return Math.max(state.visibleIndex(), raftAppliedIndex);
+        return Math.max(state.visibleIndex(), raftAppliedIndex.get());
     }
 
     /** See {@code Replica.whenApplied}. */
@@ -63,11 +64,15 @@ public final class ApplyProgress {
 
     /** Accounts for JRaft's internal entries, which never reach the state. Store timer thread only. */
     public void refreshRaftIndex() {
-        long now = raft.appliedIndex();
+        raftHasApplied(raft.appliedIndex());
+        waiters.reached(appliedIndex());
+    }
+
+    /** Records an index that JRaft reports as applied, so that no later read shows a lower position. */
+    public void raftHasApplied(long index) {
         // A failed or paused replica skips entries without applying them.
         if (state.failure() == null && !state.isPaused()) {
-            raftAppliedIndex = Math.max(raftAppliedIndex, now);
+            raftAppliedIndex.accumulateAndGet(index, Math::max);
         }
-        waiters.reached(appliedIndex());
     }
 }

@@ -140,6 +140,8 @@ final class LeaderRounds implements ReadIndexes.Quorum {
                 } else if (parts.state().failure() != null || parts.state().isLoading()) {
                     read.failed("the replica does not apply its log");
                 } else {
+                    // The session may have seen that entry's index on another replica.
+                    parts.progress().raftHasApplied(index);
                     read.confirmed(new Indexes(applied, applied, ""));
                 }
             }
