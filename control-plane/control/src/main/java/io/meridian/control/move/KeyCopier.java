@@ -7,6 +7,7 @@ import io.meridian.engine.cold.ColdValueException;
 import io.meridian.engine.family.dump.MoveChunks;
 import io.meridian.engine.keyspace.OutboundKeys;
 import io.meridian.store.state.MoveSourceReplica;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
@@ -133,9 +134,9 @@ final class KeyCopier implements AutoCloseable {
         return bytes;
     }
 
-    /** Describes the largest key of the last round. */
-    String largest() {
-        return largest;
+    /** Describes the largest key of the last round that had any of the clients' keys. */
+    Optional<String> largest() {
+        return Optional.of(largest).filter(text -> !text.isEmpty());
     }
 
     private OutboundKeys.Batch take(LongFunction<OutboundKeys.Batch> next) {

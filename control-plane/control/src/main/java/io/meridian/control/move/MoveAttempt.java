@@ -469,8 +469,8 @@ final class MoveAttempt {
             }
             if (round == ROUNDS_MAX) {
                 throw MoveException.fatal("the keys that keep changing take " + millis
-                        + " ms to copy, too long for a pause of " + move.getPauseMillis() + " ms; the largest is "
-                        + copy.largest() + ". " + REMEDY);
+                        + " ms to copy, too long for a pause of " + move.getPauseMillis() + " ms"
+                        + copy.largest().map(key -> "; the largest is " + key).orElse("") + ". " + REMEDY);
             }
         }
     }
