@@ -48,6 +48,11 @@ public record Group(
         return tenancy.getIsOnDemand() && !lineage.getHasBegun();
     }
 
+    /** Whether it was added for the state that a restore has left on its first voters. */
+    public boolean isRestored() {
+        return !lineage.getRestoredDigest().isEmpty();
+    }
+
     public boolean isDedicated() {
         return !tenancy.getDedicatedTo().isEmpty() && !isOnlyForMetadata();
     }

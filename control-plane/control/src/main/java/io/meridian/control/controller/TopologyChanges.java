@@ -235,6 +235,7 @@ record TopologyChanges(MetadataLoader loader) {
             for (Group group : next.groups()) {
                 requireMajority(group, replicaReports, changeRequest);
                 requireBootstrapPossible(group, next, replicaReports);
+                requireRestoredVoters(group, replicaReports);
             }
             Optional<String> risk = riskOfSingleSteps(next, replicaReports);
             if (risk.isPresent() && changeRequest.run().startsWith(AUTOMATIC_RUN)) {
@@ -377,6 +378,16 @@ record TopologyChanges(MetadataLoader loader) {
             }
         }
         return Optional.empty();
+    }
+
+    /** A starting group has no learners, so a voter that loses its vote would drop what may be the only copy. */
+    static void requireRestoredVoters(Group next, ReplicaReports reports) throws RefusedException {
+        if (reports.topology().findGroup(next.id()).filter(now -> now.isStarting() && now.isRestored()).stream()
+                .flatMap(now -> now.voters().stream())
+                .anyMatch(voter -> !next.isVoter(voter) && reports.responds(voter))) {
+            throw new RefusedException("the restored group " + next.id()
+                    + " needs its voters until it has started: wait for that, or see the nodes' /readyz");
+        }
     }
 
     /** A new sole voter waits for all its learners, and their removal would wait for it to lead. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.control.controller;
 
-import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.Topology;
 import io.meridian.proto.RestoredGroup;
@@ -50,16 +49,12 @@ public final class WaitingGroups {
     void discardStarted(Topology topology) {
         for (GroupId id : List.copyOf(waiting.keySet())) {
             if (topology.findGroup(id)
-                    .filter(group -> isRestored(group) && !group.isStarting())
+                    .filter(group -> group.isRestored() && !group.isStarting())
                     .isPresent()) {
                 folder.discard(id.toString());
                 waiting.remove(id);
             }
         }
-    }
-
-    private static boolean isRestored(Group group) {
-        return !group.lineage().getRestoredDigest().isEmpty();
     }
 
     /** Why the node is not ready; empty once all its restored groups have started. */

@@ -116,8 +116,7 @@ final class GroupCleanup {
                 delays.put(new Task(group.id(), since, Action.REOPEN), UNFINISHED_TIMEOUT);
             }
             // Nothing can tell yet what a restored group holds, however long it takes to load.
-            boolean isLoading =
-                    group.isStarting() && !group.lineage().getRestoredDigest().isEmpty();
+            boolean isLoading = group.isStarting() && group.isRestored();
             if (group.tenancy().getIsOnDemand()
                     && !isLoading
                     && !now.isInMove(group.id())

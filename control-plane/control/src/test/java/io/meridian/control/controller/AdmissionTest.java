@@ -6,12 +6,16 @@ import static io.meridian.control.controller.ChangeKind.MOVE_PREFIX;
 import static io.meridian.control.controller.ChangeKind.PLACE_GROUP;
 import static io.meridian.control.controller.FailoverCompletionTest.region;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.meridian.engine.Bytes;
 import io.meridian.engine.placement.Layout;
+import io.meridian.metadata.Group;
 import io.meridian.metadata.GroupId;
 import io.meridian.metadata.NodeId;
+import io.meridian.metadata.OnDemandEdits;
+import io.meridian.metadata.RegionId;
 import io.meridian.metadata.Topology;
 import io.meridian.metadata.TopologyEdit;
 import io.meridian.metadata.TopologyEdit.RefusedException;
@@ -22,6 +26,7 @@ import io.meridian.proto.RestoredGroup;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -71,6 +76,23 @@ class AdmissionTest {
                 MOVE_DATABASE,
                 MOVE_PREFIX,
                 PLACE_GROUP);
+    }
+
+    @Test
+    void aRestoredGroupKeepsItsRespondingVotersUntilItHasStarted() throws RefusedException {
+        GroupId id = GroupId.parse("eu/7");
+        RestoredGroup state =
+                RestoredGroup.newBuilder().setId("eu/7").setDigest("digest").build();
+        Topology starting = OnDemandEdits.restored(topology, state, _ -> true, _ -> 0, _ -> Optional.empty());
+        TopologyEdit edit = new TopologyEdit(starting);
+        edit.moveHome(id, new RegionId("ap"), _ -> true);
+        Group moved = edit.now().group(id);
+        Map<NodeId, List<ReplicaReport>> responding = Map.of(new NodeId("c"), List.of());
+
+        assertThatThrownBy(() -> TopologyChanges.requireRestoredVoters(moved, new ReplicaReports(starting, responding)))
+                .hasMessageContaining("the restored group eu/7 needs its voters");
+        TopologyChanges.requireRestoredVoters(moved, new ReplicaReports(starting, Map.of()));
+        TopologyChanges.requireRestoredVoters(moved, new ReplicaReports(OnDemandEdits.begun(starting, id), responding));
     }
 
     @Test
