@@ -19,6 +19,9 @@ record Polling(Keys keys) implements Activity {
     private static final List<Level> LEVELS = List.of(Level.BOUNDED, Level.BOUNDED, Level.SESSION, Level.EVENTUAL);
     private static final int POLLS_MAX = 100;
     private static final int PIPELINE_MAX = 3;
+    /** Each read may be slow, and the workload waits for this client when it stops. */
+    private static final Duration DURATION_MAX = Duration.ofSeconds(4);
+
     private static final Duration PAUSE = Duration.ofMillis(20);
 
     @Override
@@ -28,7 +31,9 @@ record Polling(Keys keys) implements Activity {
         KeyRing ring = random.nextBoolean() ? keys.registers() : keys.counters();
         RoamingSession.Step read = new RoamingSession.Step(new Call.Get(), ring.pick(random));
         List<RoamingSession.Step> reads = Collections.nCopies(random.nextBoolean() ? 1 : PIPELINE_MAX, read);
+        long endNanos = System.nanoTime() + DURATION_MAX.toNanos();
         for (int left = random.nextInt(POLLS_MAX); left >= 0; left--) {
+            left = System.nanoTime() - endNanos < 0 ? left : 0;
             if (!session.pipeline(reads, left == 0).stream().allMatch(Operation::isOk)) {
                 break;
             }
