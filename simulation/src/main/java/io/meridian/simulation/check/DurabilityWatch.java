@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -43,6 +44,9 @@ public final class DurabilityWatch {
 
     /** An entry commits in the configuration of its append. A change of voters appends two more. */
     private static final int RECENT_CONFIGURATIONS = 3;
+
+    /** A leader may act on what the replicas have reported this long ago. */
+    private static final long POLL_NANOS_MAX = TimeUnit.SECONDS.toNanos(8);
 
     private static final Pattern VALUE = Pattern.compile("\\(w\\d+\\)");
     private static final Pattern UUID = Pattern.compile("-\\p{XDigit}{4}-\\p{XDigit}{12}");
@@ -322,6 +326,30 @@ public final class DurabilityWatch {
         if (complete.size() < (areAllUp ? after.size() / 2 + 1 : 1)) {
             throw Invariant.LAST_COPY.violated("group %s goes from %s to %s, of which only %s have its records"
                     .formatted(group, before, after, complete));
+        }
+    }
+
+    /**
+     * The same while all voters respond: most of those that are wanted have every record of those that leave, except
+     * recent ones that they have yet to apply.
+     */
+    void beforeOrderlyRemoval(String group, Set<String> leaving, List<String> wanted) {
+        Set<String> needed =
+                recordsOf("db-", group, leaving.stream().map(cluster::machine).toList());
+        needed.retainAll(records.keySet());
+        List<String> lacking = wanted.stream()
+                .filter(name -> {
+                    Set<String> own = recordsOf("db-", group, List.of(cluster.machine(name)));
+                    return needed.stream()
+                            .filter(value -> !own.contains(value))
+                            .flatMap(value -> onlyEntryOf(value).stream())
+                            .anyMatch(entry -> history.reads().appliedIndex(name, entry.incarnation()) > entry.index()
+                                    || cluster.scheduler().nowNanos() - entry.nanos() > POLL_NANOS_MAX);
+                })
+                .toList();
+        if (2 * lacking.size() >= wanted.size()) {
+            throw Invariant.LAST_COPY.violated(
+                    "group %s removes %s, although of %s, %s lack records".formatted(group, leaving, wanted, lacking));
         }
     }
 

@@ -1,27 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.meridian.simulation.check;
 
-import io.meridian.control.common.ControlException;
 import java.util.function.BooleanSupplier;
 
 /** Fails writes of the control plane at random, which reaches the error path of each step of an operation. */
 public final class FailingCalls {
     private BooleanSupplier fails = () -> false;
-    private int failures;
 
-    /** Asks this before and after each write. */
+    /** Asks this before and after each write, on the writer's thread, which it may hold up. */
     public void failWhen(BooleanSupplier condition) {
         fails = condition;
     }
 
-    public int failures() {
-        return failures;
-    }
-
-    void mayFail(ControlException.Kind kind) {
+    /** Throws the error now and then, although it may be a checked one. */
+    @SuppressWarnings("unchecked")
+    <E extends Exception> void mayThrow(Exception error) throws E {
         if (fails.getAsBoolean()) {
-            failures++;
-            throw kind.error("the simulator fails this call");
+            throw (E) error;
         }
     }
 }

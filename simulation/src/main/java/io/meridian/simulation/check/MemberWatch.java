@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Checks each change of a group's voters. */
+/** Checks each election, and each change of a group's voters. */
 public final class MemberWatch {
     /** By then every node has noticed that another is down. */
     private static final long NOTICED_NANOS = TimeUnit.SECONDS.toNanos(4);
@@ -52,11 +52,22 @@ public final class MemberWatch {
     private final Cluster cluster;
     private final History history;
     private final Map<String, Set<String>> voters = new HashMap<>();
+    private final Map<Term, String> leaders = new HashMap<>();
+
+    private record Term(long incarnation, long number) {}
 
     public MemberWatch(Plan plan, Cluster cluster, History history) {
         this.plan = plan;
         this.cluster = cluster;
         this.history = history;
+    }
+
+    /** Raft's election safety must also hold across a failover, because logs are compared by their terms. */
+    void elected(String node, long incarnation, long term) {
+        String first = leaders.putIfAbsent(new Term(incarnation, term), node);
+        if (incarnation != 0 && first != null && !first.equals(node)) {
+            throw Invariant.MEMBERS.violated(first + " and " + node + " both lead in term " + term);
+        }
     }
 
     /** Checks the voters of a configuration that a leader appends. */
@@ -72,7 +83,7 @@ public final class MemberWatch {
         }
         if (!now.containsAll(before) && LOSING_RECORDS.stream().noneMatch(plan::has)) {
             durability.beforeRemoval(Disk.groupOf(Path.of(raftGroup)), before, now);
-            requireReplacementFirst(Disk.groupOf(Path.of(raftGroup)), before, now);
+            requireReplacementFirst(Disk.groupOf(Path.of(raftGroup)), before, now, durability);
         }
         if (isSpread(before) && !isSpread(now) && ENDING_SPREAD.stream().noneMatch(plan::has)) {
             throw Invariant.SURVIVAL.violated(
@@ -81,18 +92,25 @@ public final class MemberWatch {
     }
 
     /** A group has fewer voters than it should only because one does not respond, and then it keeps two. */
-    private void requireReplacementFirst(String group, Set<String> before, Set<String> now) {
-        int wanted = cluster.machine(cluster.scheduler().currentProcess().name())
+    private void requireReplacementFirst(
+            String group, Set<String> before, Set<String> now, DurabilityWatch durability) {
+        List<String> wanted = cluster.machine(
+                        cluster.scheduler().currentProcess().name())
                 .node()
                 .flatMap(leader -> leader.serving().store().replica(group))
-                .map(replica -> replica.membership().voters().size())
-                .orElse(0);
+                .map(replica -> replica.membership().voters())
+                .orElse(List.of());
         boolean doAllRespond =
                 before.stream().allMatch(name -> cluster.machine(name).isServing())
                         && history.activities().isCalmSince(cluster.scheduler().nowNanos() - 2 * NOTICED_NANOS);
-        if (now.size() < Math.min(wanted, before.size()) && (doAllRespond || now.size() == 1)) {
+        if (now.size() < Math.min(wanted.size(), before.size()) && (doAllRespond || now.size() == 1)) {
             throw Invariant.MEMBERS.violated(
-                    group + " goes from " + before + " to " + now + ", but should have " + wanted + " voters");
+                    group + " goes from " + before + " to " + now + ", but should have the voters " + wanted);
+        }
+        if (doAllRespond && !wanted.isEmpty()) {
+            Set<String> leaving = new TreeSet<>(before);
+            leaving.removeAll(now);
+            durability.beforeOrderlyRemoval(group, leaving, wanted);
         }
     }
 

@@ -2,7 +2,9 @@
 package io.meridian.simulation.check;
 
 import io.meridian.chaos.history.Level;
+import io.meridian.engine.Bytes;
 import io.meridian.engine.apply.GroupState;
+import io.meridian.engine.entry.EntryReader;
 import io.meridian.engine.part.RegionQuorum;
 import io.meridian.metadata.Group;
 import io.meridian.metadata.NodeId;
@@ -53,7 +55,15 @@ public final class ReadWatch {
 
     void applied(String node, GroupState state) {
         applied.computeIfAbsent(state.incarnation(), _ -> new HashMap<>()).put(node, state.appliedIndex());
-        groupMillis.merge(state.incarnation(), state.epochMillis(), Math::max);
+    }
+
+    long appliedIndex(String node, long incarnation) {
+        return applied.getOrDefault(incarnation, Map.of()).getOrDefault(node, 0L);
+    }
+
+    /** Reads may see an entry before its application has ended. */
+    void begins(long incarnation, Bytes entry) {
+        groupMillis.merge(incarnation, EntryReader.open(entry).epochMillis(), Math::max);
     }
 
     void acknowledged(Write write) {

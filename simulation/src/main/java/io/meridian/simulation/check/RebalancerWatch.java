@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Checks what the rebalancer does to the databases' placements, while nobody else asks for another. */
@@ -122,7 +123,7 @@ public final class RebalancerWatch {
         }
     }
 
-    /** A pinned group keeps its voters, except lost ones. A pinned node gets no further vote, nor a limited replica. */
+    /** A pinned group keeps its voters, except lost ones. A pinned node gets no replica, and is not replaced. */
     private void requirePinsKept(Topology topology, Group group) {
         Pins pins = new Pins(topology);
         Group first = groups.computeIfAbsent(group.id(), _ -> group);
@@ -131,6 +132,11 @@ public final class RebalancerWatch {
                     topology.replicasMax(topology.node(node).region()).isPresent();
             if ((group.isVoter(node) && !first.isVoter(node)) || (isLimited && group.isOn(node) && !first.isOn(node))) {
                 throw Invariant.MEMBERS.violated("the pinned node " + node + " gets a replica of " + group.id());
+            }
+            if (first.isOn(node)
+                    && !group.isOn(node)
+                    && cluster.machine(node.name()).isHeld()) {
+                throw Invariant.MEMBERS.violated("the pinned node " + node + " is replaced in " + group.id());
             }
         }
         if (topology.record().hasRebalancing() && pins.groups().contains(group.id())) {
@@ -174,12 +180,15 @@ public final class RebalancerWatch {
 
     /** Waits until the rebalancer has given the votes of a node that stays down to others of its region. */
     public void requireReplacements() {
-        for (Machine broken :
-                cluster.machines().stream().filter(Machine::isHeld).toList()) {
+        Predicate<Machine> isPinned = node -> cluster.topology().stream()
+                .anyMatch(known -> new Pins(known).nodes().contains(new NodeId(node.name())));
+        for (Machine broken : cluster.machines().stream()
+                .filter(Machine::isHeld)
+                .filter(isPinned.negate())
+                .toList()) {
             long others = cluster.machinesOf(broken.region()).stream()
                     .filter(node -> node.isServing() && cluster.isMember(node))
-                    .filter(node -> cluster.topology().stream()
-                            .noneMatch(known -> new Pins(known).nodes().contains(new NodeId(node.name()))))
+                    .filter(isPinned.negate())
                     .count();
             BooleanSupplier isReplaced = () -> cluster.topology().stream()
                     .flatMap(known -> known.groups().stream())

@@ -9,6 +9,7 @@ import io.meridian.engine.apply.EntryCursor;
 import io.meridian.engine.apply.GroupState;
 import io.meridian.engine.apply.SnapshotCursor;
 import io.meridian.engine.apply.SnapshotReader;
+import io.meridian.engine.cold.ColdValueException;
 import io.meridian.engine.command.CommandTable;
 import io.meridian.engine.database.DatabaseCopy;
 import io.meridian.engine.database.OpenDatabases;
@@ -39,9 +40,8 @@ import java.util.function.Consumer;
  * serves no reads, and has nothing asleep or cold.
  *
  * <p>It is always saving a snapshot, one slice after each entry. At each checkpoint it loads that snapshot, replays the
- * entries since, and continues with the result.  So every state passes through a snapshot, although no node restarts.
+ * entries since, and continues with the result. So every state passes through a snapshot, although no node restarts.
  * At some checkpoints it also replays them with all values cold.
- *
  */
 final class ReferenceReplica {
     private static final int ENTRIES_PER_CHECKPOINT_MAX = 40;
@@ -142,8 +142,9 @@ final class ReferenceReplica {
         unsaved.put(index, own);
         apply(state, index, own, this::requireOrder);
         saving.writeSlice();
-        if (unsaved.size() == ENTRIES_PER_CHECKPOINT_MAX || !Outline.of(state).equals(saving.outline)) {
-            checkpoint(index);
+        boolean hasChanged = !Outline.of(state).equals(saving.outline);
+        if (hasChanged || unsaved.size() == ENTRIES_PER_CHECKPOINT_MAX) {
+            checkpoint(index, hasChanged);
         }
     }
 
@@ -189,7 +190,8 @@ final class ReferenceReplica {
         }
     }
 
-    private void checkpoint(long index) {
+    /** @param hasChanged whether the outline has */
+    private void checkpoint(long index, boolean hasChanged) {
         GroupState loaded = saving.finishAndLoad();
         String snapshot = "the snapshot of " + group + " at index " + loaded.appliedIndex();
         if (!Outline.of(loaded).equals(saving.outline)) {
@@ -208,8 +210,10 @@ final class ReferenceReplica {
         if (checkpoints.size() % CHECKPOINTS_PER_COLD_REPLAY == CHECKPOINTS_PER_COLD_REPLAY - 1) {
             requireSameWhenCold(index, digest);
         }
+        if (hasChanged) {
+            new RefusalCheck(group, state).requireAll();
+        }
         unsaved.clear();
-
         checkpoints.put(index, digest);
         state = loaded;
         saving = new Saving(loaded);
@@ -226,9 +230,13 @@ final class ReferenceReplica {
     /** Checks a node's state after an entry, if that is a checkpoint. */
     void compare(String node, long index, GroupState other) {
         Digest expected = checkpoints.get(index);
-        if (expected != null && other.canBeginSnapshot() && !other.digest().equals(expected)) {
-            throw Invariant.SAME_ENTRIES.violated(
-                    "at index " + index + " of " + group + ", the digest of " + node + " differs from the reference");
+        try {
+            if (expected != null && other.canBeginSnapshot() && !other.digest().equals(expected)) {
+                throw Invariant.SAME_ENTRIES.violated(
+                        "at index %d of %s, the digest of %s differs from the reference".formatted(index, group, node));
+            }
+        } catch (ColdValueException unreadable) {
+            throw Invariant.VALUES.violated(node + " has lost a value: " + unreadable.getMessage());
         }
     }
 }

@@ -25,6 +25,7 @@ import io.meridian.simulation.cluster.Signals;
 import io.meridian.simulation.cluster.Timeline;
 import io.meridian.simulation.disk.Disk;
 import io.meridian.simulation.hooks.Hooks;
+import io.meridian.simulation.patch.Fallback;
 import io.meridian.simulation.patch.Probe;
 import io.meridian.simulation.plan.Action;
 import io.meridian.simulation.plan.Plan;
@@ -44,10 +45,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /** Checks each entry that a replica applies, and fires the triggers. It runs on the replica's own thread. */
 public final class ReplicaWatch implements Hooks.Observer {
@@ -76,6 +79,7 @@ public final class ReplicaWatch implements Hooks.Observer {
     private final TimeWatch time;
     private final FailingCalls calls = new FailingCalls();
 
+    private final Fallbacks fallbacks;
     private final boolean comparesDigests;
     // By the epoch of a position.
     private final Map<Position, ReferenceReplica> references = new HashMap<>();
@@ -149,6 +153,7 @@ public final class ReplicaWatch implements Hooks.Observer {
             DurabilityWatch durability,
             MemberWatch members) {
         this.members = members;
+        this.fallbacks = new Fallbacks(cluster);
         this.reads = new ReadWatch(cluster, history, durability);
         this.expiry = new ExpiryWatch(cluster.scheduler(), history.activities());
         this.time = new TimeWatch(cluster, history);
@@ -228,14 +233,27 @@ public final class ReplicaWatch implements Hooks.Observer {
         return repairedChunks;
     }
 
+    public Fallbacks fallbacks() {
+        return fallbacks;
+    }
+
+    @Override
+    public @Nullable Object fallback(String name, Object target) {
+        return isInReference || scheduler.currentProcess().equals(scheduler.harness())
+                ? target
+                : fallbacks.answer(Fallback.valueOf(name), target);
+    }
+
     @Override
     public void returned(String probe, Object target, Object[] arguments) {
         if (isInReference) {
             return;
         }
         Probe observed = Probe.valueOf(probe);
-        if (observed == Probe.CALL_BEGINS || observed == Probe.CALL_RETURNS) {
-            calls.mayFail(observed == Probe.CALL_BEGINS ? Kind.UNAVAILABLE : Kind.UNKNOWN);
+        if (observed == Probe.CALL_BEGINS) {
+            calls.mayThrow(Kind.UNAVAILABLE.error("the simulator refuses this call"));
+        } else if (observed == Probe.PROPOSAL_BEGINS || observed == Probe.PROPOSAL_RETURNS) {
+            calls.mayThrow(new TimeoutException("the simulator times out this call"));
         }
         String node = scheduler.currentProcess().name();
         try {
@@ -249,6 +267,7 @@ public final class ReplicaWatch implements Hooks.Observer {
                 return;
             }
             switch (observed) {
+                case ENTRY_BEGINS -> reads.begins(((AppliedState) target).incarnation(), (Bytes) arguments[1]);
                 case ENTRY_APPLIED -> applied(node, (AppliedState) target, (Long) arguments[0], (Bytes) arguments[1]);
                 case STATE_REPLACED -> {
                     restoring.remove(Thread.currentThread());
@@ -274,7 +293,7 @@ public final class ReplicaWatch implements Hooks.Observer {
                     ((OpenDatabases) target).forEach(this::requireOwnId);
                     signals.fire(Trigger.DATABASE_OPENED);
                 }
-                case CALL_BEGINS, CALL_RETURNS -> {}
+                case CALL_BEGINS, PROPOSAL_BEGINS, PROPOSAL_RETURNS -> {}
                 case PROPOSED -> signals.fire(Trigger.PROPOSED);
                 case RECOVERED -> recovered((io.meridian.store.backup.Recovery.Recovered) target);
                 case CONFIGURED -> {
@@ -298,6 +317,7 @@ public final class ReplicaWatch implements Hooks.Observer {
                 case ELECTED -> {
                     expiry.elected((String) valueOf(target, "group"));
                     leaders.put((String) valueOf(target, "group"), node);
+                    members.elected(node, ((AppliedState) valueOf(target, "state")).incarnation(), (Long) arguments[0]);
                     signals.fire(Trigger.ELECTED);
                 }
                 case LOG_FROZEN -> {

@@ -104,6 +104,11 @@ public final class Configuration {
         return !plan.has(Action.CLOCK_SKEW);
     }
 
+    /** Whether all clocks are ahead during the bootstrap. The first groups' time then stays ahead of later groups'. */
+    public boolean startsAhead() {
+        return plan.tuning().isRarely("clocks ahead at first", 5);
+    }
+
     public boolean evicts() {
         return fullMemory().equals(Optional.of(FullMemory.EVICTS));
     }

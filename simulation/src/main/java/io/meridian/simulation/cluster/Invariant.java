@@ -17,7 +17,7 @@ public enum Invariant {
     FULL_DISK("a learner that is short of disk space skips the records of topics"),
     DELIVERIES("messages go only to allowed addresses, on time and in their queue's order, and once for each tick"),
     CONSUMER_GROUPS("a consumer group gets every record, and keeps its commits"),
-    MEMBERS("no change of voters loses a majority, and the rebalancer keeps each database's placement"),
+    MEMBERS("a term has one leader, no change of voters loses a majority, and the rebalancer keeps each placement"),
     EXPIRY("a key that a session has seen expire does not reappear, and every expired key is removed"),
     INCARNATIONS("only all nodes of a region can bootstrap again, and that incarnation is quarantined and never mixes"),
     FEATURE_LEVELS("no group rises above the feature level that a member allows"),

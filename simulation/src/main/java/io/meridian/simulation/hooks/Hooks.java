@@ -48,10 +48,13 @@ public final class Hooks {
 
     private static @Nullable Handlers handlers;
 
-    /** Receives the calls of the product's methods that {@code Probe} lists. */
-    @FunctionalInterface
+    /** Receives the calls of the product's methods that {@code Probe} and {@code Fallback} list. */
     public interface Observer {
         void returned(String probe, Object target, Object[] arguments);
+
+        /** The method's forced answer; the target if it should run. */
+        @Nullable
+        Object fallback(String name, Object target);
     }
 
     /**
@@ -108,6 +111,10 @@ public final class Hooks {
 
     public static double randomDouble() {
         return (randomLong() >>> 11) * 0x1.0p-53;
+    }
+
+    public static void shuffle(List<?> list) {
+        Collections.shuffle(list, new SplittableRandom(randomLong()));
     }
 
     public static void randomBytes(byte[] bytes) {
@@ -245,6 +252,10 @@ public final class Hooks {
 
     public static void returned(String probe, Object target, Object[] arguments) {
         handlers().observer().returned(probe, target, arguments);
+    }
+
+    public static @Nullable Object fallback(String name, Object target) {
+        return isSimulated() ? handlers().observer().fallback(name, target) : target;
     }
 
     /** Reports an assertion before it is thrown, because the product might catch it. */

@@ -36,6 +36,7 @@ public final class Owner {
     private final Map<String, Promise> deletions = new LinkedHashMap<>();
     private final Map<String, String> survival = new HashMap<>();
     private final List<String> deleting = new ArrayList<>();
+    private final Map<String, Integer> deletedIds = new HashMap<>();
     // By the arguments of AUTH.
     private final Map<String, Promise> revokedLogins = new LinkedHashMap<>();
 
@@ -104,6 +105,7 @@ public final class Owner {
         String uuid = database.uuid();
         long requestedNanos = cluster.scheduler().nowNanos();
         deleting.add(database.label());
+        cluster.find(uuid).ifPresent(found -> deletedIds.put(database.label(), found.id()));
         Http.Response response = send(node, "DELETE", "database/" + database.uuid(), Map.of());
         deleting.remove(database.label());
         promise(deletions, database.label(), response.outcome(), restores);
@@ -234,6 +236,9 @@ public final class Owner {
                     && outcomeOf(deletions, database.label()).equals(Optional.of(Outcome.OK))) {
                 throw Invariant.REVOCATIONS.violated(database + " exists, although it was deleted");
             }
+            if (history.isUnbroken() && outcomeOf(deletions, database.label()).equals(Optional.of(Outcome.OK))) {
+                cluster.serving().forEach(node -> requireTombstone(database, node));
+            }
             if (hasDisappeared(database) && (isInitial(database) || !history.hasFailover())) {
                 throw Invariant.REVOCATIONS.violated(database + " was created, and has disappeared");
             }
@@ -242,6 +247,16 @@ public final class Owner {
                 .filter(token ->
                         keepsRevocations && outcomeOf(revokedLogins, token).equals(Optional.of(Outcome.OK)))
                 .forEach(token -> cluster.serving().forEach(node -> requireRefused(token, node)));
+    }
+
+    /** Otherwise a failover could bring the database back. */
+    private void requireTombstone(Database database, Machine node) {
+        Integer id = deletedIds.get(database.label());
+        if (id != null
+                && cluster.isMember(node)
+                && !node.node().orElseThrow().serving().router().catalog().isDeleted(id)) {
+            throw Invariant.REVOCATIONS.violated(node + " has forgotten that " + database + " was deleted");
+        }
     }
 
     private void requireRefused(String token, Machine node) {

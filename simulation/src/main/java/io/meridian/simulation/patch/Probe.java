@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 
 /** The product's methods whose calls the simulator observes, for its invariants and triggers. */
 public enum Probe {
+    ENTRY_BEGINS("io/meridian/store/state/AppliedState", "apply", true),
     ENTRY_APPLIED("io/meridian/store/state/AppliedState", "apply"),
     STATE_REPLACED("io/meridian/store/state/AppliedState", "replace"),
     RESTORE_ADVANCED("io/meridian/engine/part/RestoreLocks", "put"),
@@ -22,7 +23,8 @@ public enum Probe {
     CONFIGURED("com/alipay/sofa/jraft/core/NodeImpl", "unsafeApplyConfiguration"),
     PROPOSED("io/meridian/router/route/InternalProposer", "send"),
     CALL_BEGINS("io/meridian/control/common/GroupCalls", "write", true),
-    CALL_RETURNS("io/meridian/control/common/GroupCalls", "write"),
+    PROPOSAL_BEGINS("io/meridian/router/route/InternalProposer", "apply", true),
+    PROPOSAL_RETURNS("io/meridian/router/route/InternalProposer", "apply"),
     DATABASE_OPENED("io/meridian/engine/database/OpenDatabases", "put"),
     RECOVERED("io/meridian/store/backup/Recovery$Recovered", "<init>"),
     LEADER_ROUND_BEGINS("io/meridian/store/read/LeaderRounds", "start", true),

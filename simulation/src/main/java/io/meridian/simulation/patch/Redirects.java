@@ -44,6 +44,8 @@ final class Redirects implements CodeTransform {
                     "java/lang/management/RuntimeMXBean.getName()Ljava/lang/String;",
                     "processName(Ljava/lang/Object;)Ljava/lang/String;"),
             Map.entry("io/meridian/engine/Threshold.get()I", "threshold(Ljava/lang/Object;)I"),
+            // Its generator is static, so it would outlive a scenario.
+            Map.entry("java/util/Collections.shuffle(Ljava/util/List;)V", "shuffle(Ljava/util/List;)V"),
             Map.entry("java/lang/Runtime.maxMemory()J", "maxMemory(Ljava/lang/Runtime;)J"),
             Map.entry(
                     "com/sun/management/GarbageCollectorMXBean.getCollectionCount()J",

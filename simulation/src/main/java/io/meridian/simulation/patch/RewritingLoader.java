@@ -190,6 +190,7 @@ public final class RewritingLoader extends URLClassLoader {
         byte[] original = Reach.instrument(className, given);
         ClassModel model = Bytecode.CLASS_FILES.parse(original);
         List<Probe> probes = Probe.of(model);
+        List<Fallback> fallbacks = Fallback.of(model);
         List<CodeTransform> everywhere = new ArrayList<>();
         if (Redirects.FOR_OTHERS.appliesTo(model)) {
             everywhere.add(Redirects.FOR_OTHERS);
@@ -215,6 +216,9 @@ public final class RewritingLoader extends URLClassLoader {
             probes.stream()
                     .filter(probe -> probe.observes(method))
                     .forEach(probe -> transforms.add(probe.reporting(method)));
+            fallbacks.stream()
+                    .filter(fallback -> fallback.isOf(method))
+                    .forEach(fallback -> transforms.add(fallback.forcing(method)));
             if (isProduct && !className.startsWith("io/meridian/simulation/")) {
                 transforms.add(withPreemptionPoints((className + method.methodName()).hashCode()));
             }

@@ -91,7 +91,7 @@ public enum Action {
     LEADER_CHURN(Kind.FAULT),
     /** No node makes progress with the segments that it lacks. */
     STALLED_REPAIR(Kind.FAULT),
-    /** Some of the control plane's writes fail, before or after they are applied. */
+    /** Some of the control plane's writes fail, before or after they are applied, or stall while leaders change. */
     FAILING_CALLS(Kind.FAULT),
 
     /** No file of the backup target can be opened. It may also lose the backups of databases. */

@@ -5,6 +5,7 @@ import static io.meridian.simulation.plan.Action.BACKUP_OUTAGE;
 import static io.meridian.simulation.plan.Action.BACK_UP_CLUSTER;
 import static io.meridian.simulation.plan.Action.BLACKOUT;
 import static io.meridian.simulation.plan.Action.BROKEN_LINKS;
+import static io.meridian.simulation.plan.Action.CANCEL_MOVE;
 import static io.meridian.simulation.plan.Action.CHANGE_MEMBERS;
 import static io.meridian.simulation.plan.Action.CHANGE_SURVIVAL;
 import static io.meridian.simulation.plan.Action.CLOCK_SKEW;
@@ -125,6 +126,11 @@ enum Theme {
                     LAGGING_LOG),
             List.of(Clients.TOPICS),
             List.of(List.of(2, 1), List.of(3), List.of(3, 1), List.of(3, 1))),
+    MOVES(
+            List.of(MOVE, MOVE, PLACE_PREFIX, CANCEL_MOVE, RELOCATE),
+            List.of(FAILING_CALLS, FAILING_CALLS, FAILING_CALLS, LEADER_CHURN, STALL, PARTIAL_PARTITION, SLOW_SYNC),
+            List.of(),
+            List.of(List.of(3), List.of(3), List.of(3, 1), List.of(1, 3))),
     CAPACITY(
             List.of(REBALANCE),
             List.of(POWER_LOSS, CRASH, NODE_PARTITION, FAILING_CALLS, STALLED_REPAIR, FULL_DISK),

@@ -222,8 +222,7 @@ final class Scenario {
                 (node, thread) -> threadsPerSlow > 0 && plan.tuning().isRarely(node + " " + thread, threadsPerSlow));
         scheduler.usePreemptionPoints(plan.tuning().oneOf("sites per preempting one", List.of(0, 2, 4, 8)));
         cluster.network().losePackets(plan.tuning().oneOf("packets per loss", List.of(0, 200, 40)));
-        // The first groups' time then stays ahead of the wall clock, and of that of later groups.
-        boolean startsAhead = plan.tuning().isRarely("clocks ahead at first", 5);
+        boolean startsAhead = cluster.configuration().startsAhead();
         cluster.machines().forEach(machine -> machine.setClockAhead(Duration.ofHours(startsAhead ? 4 : 0)));
         if (!cluster.start()) {
             throw Invariant.LIVENESS.violated("a new cluster does not become ready");
@@ -235,6 +234,7 @@ final class Scenario {
             scheduler.sleep(4_000);
         }
         steps.prepare();
+        replicas.fallbacks().start();
         workload.start(databases, replicas);
         scheduler.spawn(scheduler.harness(), "topology", this::watchTopology);
         scheduler.sleep(400);
@@ -242,6 +242,7 @@ final class Scenario {
         scheduler.sleep(600);
         steps.run();
         scheduler.sleep(500);
+        replicas.fallbacks().stop();
         workload.stop();
 
         timeline.add("the steps have ended");

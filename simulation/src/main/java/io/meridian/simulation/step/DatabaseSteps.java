@@ -93,6 +93,10 @@ final class DatabaseSteps {
                 && attempt.node().region().equals(placement.get("primary_region"))) {
             placement = placement(attempt.random());
         }
+        if (attempt.step().target() == Target.LOST_REGION && attempt.random().nextInt(4) != 0) {
+            // The region then adds a group that no other knows of.
+            placement = Map.of("primary_region", attempt.node().region(), "dedicated", true);
+        }
         return effectOf(owner.create(attempt.node(), database, placement));
     }
 

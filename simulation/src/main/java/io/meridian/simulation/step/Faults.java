@@ -8,7 +8,6 @@ import io.meridian.metadata.NodeId;
 import io.meridian.metadata.Topology;
 import io.meridian.proto.MoveRecord;
 import io.meridian.simulation.check.Activities.Effect;
-import io.meridian.simulation.check.FailingCalls;
 import io.meridian.simulation.check.ReplicaWatch;
 import io.meridian.simulation.cluster.Cluster;
 import io.meridian.simulation.cluster.Database;
@@ -151,15 +150,6 @@ final class Faults {
         replicas.stallRepairs(Duration.ofMillis(attempt.step().millis()));
         var _ = lastUntil(attempt, () -> {});
         return replicas.repairedChunks() > before ? Effect.DONE : Effect.NONE;
-    }
-
-    Effect failCalls(Attempt attempt, FailingCalls calls) {
-        int oneIn = attempt.oneOf(List.of(4, 12, 40));
-        announce(attempt, "the control plane's writes fail at one in " + oneIn + " points");
-        int before = calls.failures();
-        calls.failWhen(() -> attempt.random().nextInt(oneIn) == 0);
-        var _ = lastUntil(attempt, () -> calls.failWhen(() -> false));
-        return calls.failures() > before ? Effect.DONE : Effect.NONE;
     }
 
     Effect failBackupTarget(Attempt attempt) {

@@ -74,8 +74,10 @@ record MissingVolumeStep(Cluster cluster, Faults faults) {
                                         rival.node().filter(Node::isServing).isPresent()),
                         QUARANTINE_TIMEOUT);
         Action[] others = Action.faults().toArray(Action[]::new);
+        // Only the incarnation that is younger by the clocks stops.
         if (!hasStopped
                 && cluster.configuration().hasRightClocks()
+                && !cluster.configuration().startsAhead()
                 && !attempt.activity().hasMet(others)
                 && !attempt.activity().hasMet(Action.FAILOVER, Action.RESTORE_CLUSTER, Action.CHANGE_MEMBERS)) {
             throw Invariant.INCARNATIONS.violated("not all of " + rivals + " are quarantined");

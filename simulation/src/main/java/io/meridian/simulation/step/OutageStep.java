@@ -12,6 +12,7 @@ import io.meridian.simulation.cluster.Cluster;
 import io.meridian.simulation.cluster.Database;
 import io.meridian.simulation.cluster.Invariant;
 import io.meridian.simulation.cluster.Machine;
+import io.meridian.simulation.operator.Admin;
 import io.meridian.simulation.plan.Action;
 import io.meridian.simulation.plan.Plan;
 import io.meridian.simulation.runtime.Scheduler;
@@ -22,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Takes a region down, and requires the database to continue if it survives a region and nothing else is wrong. */
-record OutageStep(Plan plan, Cluster cluster, Activities activities, Faults faults) {
+record OutageStep(Plan plan, Cluster cluster, Admin admin, Activities activities, Faults faults) {
     /** Allows for a split vote. */
     private static final Duration RECOVERY_MAX = Duration.ofSeconds(10);
 
@@ -56,9 +57,25 @@ record OutageStep(Plan plan, Cluster cluster, Activities activities, Faults faul
             }
         }
         scheduler.sleep(attempt.step().millis());
+        if (group.isPresent() && !scheduler.await(() -> isReported(attempt, group), RECOVERY_MAX)) {
+            throw Invariant.SURVIVAL.violated("the doctor does not say that " + attempt.database() + " is at risk");
+        }
         cluster.timeline().add("the outage ends");
         bringBack.run();
         return Effect.DONE;
+    }
+
+    /** Whether the doctor says that the group would not survive another outage, or need not say so. */
+    private boolean isReported(Attempt attempt, Optional<Group> group) {
+        String lost = attempt.target().region();
+        return !group.equals(spreadGroupOf(attempt))
+                || group.orElseThrow().voters().stream()
+                        .noneMatch(
+                                voter -> cluster.machine(voter.name()).region().equals(lost))
+                || cluster.serving().stream()
+                        .filter(node -> cluster.isMember(node) && !node.region().equals(lost))
+                        .anyMatch(node ->
+                                admin.ask(node, "doctor").response().body().contains("survival-at-risk"));
     }
 
     /** Empty unless the database must survive the outage. */

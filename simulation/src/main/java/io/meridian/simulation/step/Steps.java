@@ -353,7 +353,7 @@ public final class Steps {
             case POWER_LOSS -> faults.losePower(attempt);
             case LOST_DISK -> faults.loseDisk(attempt);
             case MISSING_VOLUME -> new MissingVolumeStep(cluster, faults).perform(attempt);
-            case FAILING_CALLS -> faults.failCalls(attempt, replicas.calls());
+            case FAILING_CALLS -> new FailingCallsStep(cluster, admin, faults).perform(attempt, replicas.calls());
             case STALLED_REPAIR -> faults.stallRepairs(attempt, replicas);
             case BACKUP_OUTAGE -> faults.failBackupTarget(attempt);
             case COLD_VALUES -> faults.forceValuesCold(attempt);
@@ -366,7 +366,7 @@ public final class Steps {
             case ONE_WAY_PARTITION -> faults.partitionOneWay(attempt);
             case PARTIAL_PARTITION -> faults.partitionPartly(attempt);
             case REGION_PARTITION -> faults.partitionRegion(attempt);
-            case REGION_OUTAGE -> new OutageStep(plan, cluster, activities, faults).perform(attempt);
+            case REGION_OUTAGE -> new OutageStep(plan, cluster, admin, activities, faults).perform(attempt);
             case SLOW_LINK -> faults.slowDownLink(attempt);
             case LAGGING_LOG -> faults.holdBackLog(attempt);
             case LAGGING_NODE -> faults.holdBackNode(attempt);

@@ -152,6 +152,11 @@ final class TopologySteps {
         if (size < VoteBalancer.DEFAULT_VOTERS) {
             require("limit-replicas count=" + size + " region=" + region);
         }
+        for (Machine node : cluster.machinesOf(region)) {
+            if (cluster.tuning().isRarely("pinned " + node, 4)) {
+                require("rebalance pin=" + node);
+            }
+        }
         for (int i = 0; i < Math.min(size, countMax); i++) {
             Machine added = cluster.addMachine(region);
             added.enable();

@@ -169,6 +169,13 @@ final class MixedClients {
                 : operation;
     }
 
+    /** An edge reports the first group of a session's token, which after a move may be the old one. */
+    private boolean hasPosition(Operation operation) {
+        return !replicas.hasReusedName()
+                && (replicas.moveStepsNanos().isEmpty()
+                        || !operation.place().node().equals(Edge.NAME));
+    }
+
     /** Checks each epoch in a cluster that has recovered. */
     void check() {
         List<Long> breaks = history.breaksNanos();
@@ -187,7 +194,7 @@ final class MixedClients {
                 }
             }
             Stream<Operation> operations = epoch.recorder().operations().stream()
-                    .map(operation -> replicas.hasReusedName() ? operation.withoutPosition() : operation)
+                    .map(operation -> hasPosition(operation) ? operation : operation.withoutPosition())
                     .map(operation -> epoch.breaks() > 0 ? withoutReadOfSubscriber(operation) : operation);
             Checks.of(WriteCheck.before(endNanos, operations), tolerance).forEach((name, verdict) -> {
                 if (!hasEnded || !FINAL_CHECKS.contains(name)) {

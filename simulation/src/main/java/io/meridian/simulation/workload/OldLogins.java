@@ -48,7 +48,7 @@ public record OldLogins(Cluster cluster, History history, Database database, Str
             var _ = revoked.join();
             for (int i = 0; i < CALLS_MAX && isLoggedIn; i++) {
                 String key = Database.KEYS.get(random.nextInt(Database.KEYS.size()));
-                int call = random.nextInt(isOverRest ? 3 : 4);
+                int call = random.nextInt(4);
                 switch (call) {
                     case 0 -> {
                         var _ = session.read(key);

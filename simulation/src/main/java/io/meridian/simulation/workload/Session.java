@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -104,7 +105,7 @@ final class Session implements AutoCloseable {
         this.client = client;
     }
 
-    /** A session whose commands are separate requests. */
+    /** A session whose commands and transactions are separate requests. Half of them have an idempotency key. */
     static Session overRest(
             Cluster cluster,
             History history,
@@ -113,7 +114,11 @@ final class Session implements AutoCloseable {
             Level level,
             Duration timeout,
             String token) {
-        List<String> headers = List.of("Authorization: Bearer " + token, "Meridian-Consistency: " + level.setting());
+        Supplier<List<String>> headers = () -> List.of(
+                "Authorization: Bearer " + token,
+                "Meridian-Consistency: " + level.setting(),
+                (cluster.scheduler().random().nextBoolean() ? "Idempotency-Key: " : "X-Request-Id: ")
+                        + history.nextSession());
         return new Session(
                 cluster,
                 history,
@@ -190,9 +195,10 @@ final class Session implements AutoCloseable {
                         .toArray(String[]::new));
     }
 
-    /** A script may only fail because a value is damaged on the node's disk. */
+    /** A script may only fail because a value is damaged on the node's disk, or the node is short of memory. */
     void requireNoScriptError() {
-        if (lastError().contains("user_script") && !lastError().contains("MISCONF")) {
+        if (lastError().contains("user_script")
+                && Stream.of("MISCONF", "BUSY", "OOM").noneMatch(lastError()::contains)) {
             throw Invariant.VALUES.violated(this + " answers " + lastError());
         }
     }
@@ -223,8 +229,7 @@ final class Session implements AutoCloseable {
         List<Recorder.Pending> pending = IntStream.range(0, keys.size())
                 .mapToObj(i -> begin(new Call.Append(values.get(i)), keys.get(i), Level.LINEARIZABLE))
                 .toList();
-        var _ = call("EXEC");
-        isReady = isHealthy();
+        exec();
         for (int i = 0; i < keys.size(); i++) {
             int position = i;
             record(Clients.KEYS, keys.get(i), values.get(i), callNanos);
@@ -324,15 +329,25 @@ final class Session implements AutoCloseable {
 
     /** Waits until all other regions have the writes of this session. */
     void confirm(int otherRegions) {
-        if (call("WAITAOF", "1", Integer.toString(otherRegions), "1500") instanceof Answer.Value(List<?> counts)
+        if (client instanceof RespClient
+                && call("WAITAOF", "1", Integer.toString(otherRegions), "1500") instanceof Answer.Value(List<?> counts)
                 && counts.getLast().equals((long) otherRegions)) {
             written.forEach(value -> history.confirm(value, otherRegions));
         }
     }
 
-    /** Gets a string by itself, in a script or in a transaction. */
+    /** Gets a string by itself, in a script, behind a write or in a transaction. */
     Answer get(String key, SplittableRandom random) {
-        return switch (random.nextInt(3)) {
+        return switch (random.nextInt(4)) {
+            case 2 -> {
+                RespClient connection = (RespClient) client;
+                connection.send("SET", "probe", "1");
+                scheduler.delay(random.nextLong(TimeUnit.MILLISECONDS.toNanos(3)));
+                connection.send("GET", key);
+                last = connection.receive();
+                last = last instanceof Answer.Lost ? last : connection.receive();
+                yield last;
+            }
             case 0 -> call("GET", key);
             case 1 -> call("EVAL_RO", "return redis.call('GET', KEYS[1])", "1", key);
             default -> {
@@ -354,9 +369,9 @@ final class Session implements AutoCloseable {
         record Sent(Optional<String> value, long nanos, Recorder.Pending pending) {}
         List<Sent> all = new ArrayList<>();
         long gapNanos = TimeUnit.MILLISECONDS.toNanos(List.of(1, 5, 40, 120).get(random.nextInt(4)));
-        int callsPerWrite = List.of(1, 2, 5).get(random.nextInt(3));
+        int callsPerWrite = List.of(1, 2, 5, 100).get(random.nextInt(4));
         for (int left = random.nextInt(2, 9); left > 0; left--) {
-            if (all.isEmpty() || random.nextInt(callsPerWrite) == 0) {
+            if ((all.isEmpty() && callsPerWrite < 5) || random.nextInt(callsPerWrite) == 0) {
                 String value = history.nextValue();
                 all.add(new Sent(
                         Optional.of(value),
@@ -424,13 +439,7 @@ final class Session implements AutoCloseable {
         }
         List<Recorder.Pending> pending =
                 keys.stream().map(key -> begin(new Call.ReadList(), key, level)).toList();
-        if (call("EXEC") instanceof Answer.Value(List<?> replies)) {
-            replies.stream()
-                    .filter(Answer.Refused.class::isInstance)
-                    .findFirst()
-                    .ifPresent(error -> last = (Answer) error);
-        }
-        isReady = isHealthy();
+        exec();
         Set<String> seen = new HashSet<>();
         for (int i = 0; i < keys.size(); i++) {
             int position = i;
@@ -445,6 +454,17 @@ final class Session implements AutoCloseable {
                 throw Invariant.CONSISTENCY.violated(this + " reads a part of the transaction " + together);
             }
         }
+    }
+
+    /** Ends a transaction, which counts as refused if one of its commands is. */
+    private void exec() {
+        if (call("EXEC") instanceof Answer.Value(List<?> replies)) {
+            replies.stream()
+                    .filter(Answer.Refused.class::isInstance)
+                    .findFirst()
+                    .ifPresent(error -> last = (Answer) error);
+        }
+        isReady = isHealthy();
     }
 
     private static Result elementsOf(Object list) {

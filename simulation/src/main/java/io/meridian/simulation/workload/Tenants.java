@@ -9,6 +9,7 @@ import io.meridian.simulation.client.Http;
 import io.meridian.simulation.cluster.Cluster;
 import io.meridian.simulation.cluster.Database;
 import io.meridian.simulation.cluster.Invariant;
+import io.meridian.simulation.cluster.Machine;
 import io.meridian.simulation.operator.Owner;
 import java.net.ConnectException;
 import java.time.Duration;
@@ -44,7 +45,7 @@ public final class Tenants {
         if (created == DATABASES_MAX) {
             return;
         }
-        use(Database.labelled("tenant" + ++created), random.nextInt(5) != 0);
+        use(Database.labelled("tenant" + ++created), random.nextInt(3) != 0);
     }
 
     /** Does that once, and keeps the database. */
@@ -56,13 +57,15 @@ public final class Tenants {
         databases.add(database);
         List<String> others = new ArrayList<>(cluster.regions());
         String home = others.remove(random.nextInt(others.size()));
-        if (owner.create(cluster.anyServing(), database, Map.of("primary_region", home, "read_regions", others))
-                        .outcome()
-                != Outcome.OK) {
+        // A dedicated database makes the cluster add a group.
+        Map<String, Object> placement =
+                Map.of("primary_region", home, "read_regions", others, "dedicated", random.nextInt(3) == 0);
+        Machine creator = cluster.anyServing();
+        if (owner.create(creator, database, placement).outcome() != Outcome.OK) {
             return;
         }
-        try (Session session =
-                new Session(cluster, history, database, cluster.anyServing(), Level.LINEARIZABLE, TIMEOUT)) {
+        Machine node = random.nextBoolean() ? creator : cluster.anyServing();
+        try (Session session = new Session(cluster, history, database, node, Level.LINEARIZABLE, TIMEOUT)) {
             if (session.isHealthy() && session.call("DBSIZE") instanceof Answer.Value(Long keys) && keys > 0) {
                 throw Invariant.REVOCATIONS.violated(session + " is new, and has " + keys + " keys");
             }

@@ -97,8 +97,9 @@ final class Types {
             local total = #all
             local function check(what, test)
               local ok, holds = pcall(test)
-              if not ok and tostring(holds.err or holds):find('MISCONF') then error(holds) end
-              if not ok or not holds then wrong[#wrong + 1] = ok and what or what..': '..tostring(holds.err or holds) end
+              local problem = not ok and tostring(holds.err or holds) or ''
+              if problem:find('MISCONF') or problem:find('BUSY') then error(holds) end
+              if not ok or not holds then wrong[#wrong + 1] = ok and what or what..': '..problem end
             end
             if total == 0 then return r('EXISTS', 't:set') == 0 and {} or {'the list'} end
             """ + forEachType(type -> """

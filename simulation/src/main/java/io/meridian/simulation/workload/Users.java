@@ -8,11 +8,15 @@ import io.meridian.simulation.cluster.Cluster;
 import io.meridian.simulation.cluster.Database;
 import java.net.ConnectException;
 import java.time.Duration;
+import java.util.Deque;
 import java.util.List;
 import java.util.SplittableRandom;
 
 /** Creates one user after another, and revokes each while it is logged in at all nodes. */
-record Users(Cluster cluster, History history, Database database, SplittableRandom random) {
+record Users(Cluster cluster, History history, Database database, SplittableRandom random, Deque<String> created) {
+    /** Each round of a move copies all users, and must stay short even if its chunks are tiny. */
+    private static final int USERS_MAX = 6;
+
     private static final Duration TIMEOUT = Duration.ofSeconds(6);
     private static final String PASSWORD = "user-password";
 
@@ -21,6 +25,7 @@ record Users(Cluster cluster, History history, Database database, SplittableRand
         /** Another user then gets its name. */
         REPLACE("DELUSER %s"),
         DENY_COMMANDS("SETUSER %s -@all"),
+        DENY_SOME_COMMANDS("SETUSER %s -rpush -lrange"),
         DENY_KEYS("SETUSER %s resetkeys ~other:*"),
         DISABLE("SETUSER %s off"),
         CHANGE_PASSWORD("SETUSER %s resetpass >other-password");
@@ -40,6 +45,10 @@ record Users(Cluster cluster, History history, Database database, SplittableRand
     void createAndRevoke() {
         String user = "user" + history.nextSession() + "x";
         try (Session owner = new Session(cluster, history, database, cluster.anyServing(), Level.SESSION, TIMEOUT)) {
+            created.addLast(user);
+            if (created.size() > USERS_MAX && owner.isHealthy()) {
+                var _ = owner.call("ACL", "DELUSER", created.removeFirst());
+            }
             if (owner.isHealthy()
                     && create(owner, user, PASSWORD)
                     && owner.call("ACL", "RESTTOKEN", user, PASSWORD) instanceof Answer.Value(String token)) {

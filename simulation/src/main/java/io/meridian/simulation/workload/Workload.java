@@ -20,6 +20,7 @@ import io.meridian.simulation.plan.Plan;
 import io.meridian.simulation.runtime.Scheduler;
 import java.net.ConnectException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -77,7 +78,7 @@ public final class Workload {
             if (database.equals(focus) || plan.tuning().isStandard()) {
                 plan.clients().forEach(kind -> start(database, kind));
             } else {
-                repeat(database, Clients.KEYS, () -> runSession(database, anyLevel(), this::useKey));
+                repeat(database, Clients.KEYS, () -> runSession(database, anyLevel(), true, this::useKey));
             }
         }
         spawn(() -> {
@@ -103,10 +104,10 @@ public final class Workload {
     private void start(Database database, Clients kind) {
         Consumer<Runnable> repeat = work -> repeat(database, kind, work);
         Consumer<Consumer<Session>> repeatSessions =
-                call -> repeat.accept(() -> runSession(database, anyLevel(), call));
+                call -> repeat.accept(() -> runSession(database, anyLevel(), kind != Clients.NUMBERED, call));
         switch (kind) {
             case KEYS -> {
-                repeat.accept(() -> runSession(database, Level.LINEARIZABLE, this::useKey));
+                repeat.accept(() -> runSession(database, Level.LINEARIZABLE, false, this::useKey));
                 repeatSessions.accept(this::useKey);
                 repeatSessions.accept(this::useKey);
                 repeat.accept(() -> appendWithRetries(database));
@@ -138,7 +139,8 @@ public final class Workload {
                         .computeIfAbsent(database, _ -> new ArrayList<>())
                         .add(NumberedDatabases::check);
             }
-            case USERS -> repeat.accept(new Users(cluster, history, database, random)::createAndRevoke);
+            case USERS ->
+                repeat.accept(new Users(cluster, history, database, random, new ArrayDeque<>())::createAndRevoke);
             case LARGE_VALUE -> repeat.accept(() -> appendToLargeValue(database));
             case BALANCED -> {
                 Balancer balancer = new Balancer(cluster, history, database, random);
@@ -257,7 +259,7 @@ public final class Workload {
         return !isStopped && database.exists() && !database.isIdle(scheduler.nowNanos());
     }
 
-    private void runSession(Database database, Level level, Consumer<Session> call) {
+    private void runSession(Database database, Level level, boolean mayUseRest, Consumer<Session> call) {
         boolean isGuest = plan.has(Action.REVOKE_USER)
                 && random.nextBoolean()
                 && (history.hasFailover() || !history.isRevoked(Owner.guestOf(database), scheduler.nowNanos()));
@@ -265,7 +267,11 @@ public final class Workload {
         // A patient client gets the answers that a node gives after an election or a pause.
         Duration timeout =
                 plan.tuning().isRarely("patient clients", 3) && random.nextBoolean() ? CHECK_TIMEOUT : TIMEOUT;
-        try (Session session = new Session(cluster, history, database, cluster.anyServing(), level, timeout, login)) {
+        Machine node = cluster.anyServing();
+        // Requests without a session token need the strongest level.
+        try (Session session = level == Level.LINEARIZABLE && !isGuest && mayUseRest && random.nextBoolean()
+                ? Session.overRest(cluster, history, database, node, level, timeout, login)
+                : new Session(cluster, history, database, node, level, timeout, login)) {
             for (int left = random.nextInt(CALLS_PER_SESSION_MAX);
                     left >= 0 && session.isUsable() && isUsed(database);
                     left--) {
