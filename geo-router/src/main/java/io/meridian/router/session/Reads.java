@@ -483,9 +483,10 @@ public final class Reads {
         request.sink().reply(answer.reply());
     }
 
-    /** False after a failover, which may have lost what the session has seen. */
+    /** False after a failover, which may lose what was seen, and for the newest state, since a token may be forged. */
     private boolean isBelowMinIndex(GroupRoute route, Replica.ReadPosition shown) {
         return route.epoch() == 0
+                && shown.stalenessMillis() > 0
                 && minIndexes().incarnation(route) == shown.incarnation()
                 && shown.index() < minIndexes().index(route);
     }

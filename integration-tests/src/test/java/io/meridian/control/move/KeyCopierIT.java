@@ -42,7 +42,7 @@ final class KeyCopierIT {
                 while (copy.copyNextBatch()) {}
                 client.pipeline(List.of("SETRANGE largest 500000 x", "SETRANGE a 30000 x"));
                 copy.copyChanges();
-                assertThat(copy.largest()).contains("'largest'");
+                assertThat(copy.largest().orElseThrow()).contains("'largest'");
                 Layout.Fence last = target.entry();
 
                 client.pipeline(List.of("SETRANGE b 60000 x", "SETRANGE c 60000 x", "SETRANGE d 60000 x"));
