@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The product's methods that may give an unusual answer at any time, such as a refusal. The simulator forces that answer
- * at random, like FoundationDB's BUGGIFY, so that their callers take the paths that otherwise need a rare race.
+ * The product's methods that may give an unusual answer at any time, such as a refusal. The simulator forces that
+ * answer at random, like FoundationDB's BUGGIFY, so that their callers take the paths that otherwise need a rare race.
  */
 public enum Fallback {
     LOCK_IS_TAKEN("io/meridian/store/state/AppliedState", "tryAnswer"),
